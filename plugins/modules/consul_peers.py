@@ -127,15 +127,15 @@ class Cluster:
         self.api = ConsulApi(module.params)
         self.act = not module.check_mode
         self.changes: list[str] = []
+        # The server that was just stopped may have led. An election takes as many rounds as votes are split, each longer with raft_multiplier.
+        after_a_stop = self.act and self.wanted["action"] == "remove"
+        self.patience = max(RACE_SECONDS, self.wanted["wait_seconds"]) if after_a_stop else RACE_SECONDS
 
     def demand(self, method: str, path: str, what: str) -> Answer:
-        return self.api.demand(patiently(lambda: self.api.request(method, path), RACE_SECONDS), f"{what} failed")
+        return self.api.demand(patiently(lambda: self.api.request(method, path), self.patience), f"{what} failed")
 
     def look(self) -> None:
-        leader = self.api.get("/v1/status/leader", anonymous=True)
-        if not (leader.ok and leader.data):
-            leader = patiently(lambda: self.api.get("/v1/status/leader", anonymous=True), RACE_SECONDS)
-        if not (leader.ok and leader.data):
+        if not patiently(self.api.leader, self.patience).ok:
             raise Refused(
                 no_leader_problem(self.api.url)
                 + " Without a majority no server can be taken out; if it is lost for good, see raft/peers.json in Consul's manual."

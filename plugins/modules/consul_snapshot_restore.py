@@ -69,7 +69,6 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.sutazai.platform.plugins.module_utils.consul import snapshot as consul_snapshot
 from ansible_collections.sutazai.platform.plugins.module_utils.consul.api import (
     CONNECTION_ARGUMENTS,
-    Answer,
     ConsulApi,
     Refused,
     Unreachable,
@@ -114,11 +113,7 @@ def restore(module: AnsibleModule, api: ConsulApi) -> None:
         raise Refused(f"{api.url} didn't restore the snapshot: {answer.status} {answer.text}")
 
     # The leader takes up its duties anew with the restored state.
-    def led() -> Answer:
-        leader = api.get("/v1/status/leader", anonymous=True)
-        return leader if leader.data else Answer(503, "no leader")
-
-    patiently(led, module.params["wait_seconds"])
+    patiently(api.leader, module.params["wait_seconds"])
     own = patiently(lambda: api.get("/v1/acl/token/self"), module.params["wait_seconds"])
     if own.missing:
         raise Refused(consul_snapshot.unknown_token())

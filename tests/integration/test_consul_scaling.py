@@ -164,6 +164,7 @@ def test_five_become_three_the_leader_last(servers):
         assert handed["changed"] == (name == leader), handed
         servers.stop(name)
         removed = peers(servers, staying, leader, other, action="remove", server=name)
+        assert not removed.get("failed"), f"{removed['msg']}\n{servers.report()}"
         assert removed["changes"] == [f"{name} taken out"], removed
         assert name not in servers.peers()
     assert servers.peers() == sorted(staying)

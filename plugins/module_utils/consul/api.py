@@ -106,6 +106,11 @@ class ConsulApi:
     def delete(self, path: str) -> Answer:
         return self.request("DELETE", path)
 
+    def leader(self) -> Answer:
+        """The leader's address. During an election Consul answers 200 with an empty one, which means "not yet"."""
+        answer = self.get("/v1/status/leader", anonymous=True)
+        return Answer(503, "no leader") if answer.ok and not answer.data else answer
+
 
 def patiently(attempt: Callable[[], Any], seconds: float, pause: float = 0.5) -> Any:
     """Repeat an attempt that raises Unreachable, or returns a retriable answer, until the time is up."""
