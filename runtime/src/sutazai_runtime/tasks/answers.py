@@ -5,7 +5,6 @@ from __future__ import annotations
 import functools
 import json
 import logging
-import operator
 from collections import OrderedDict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -19,6 +18,8 @@ from sutazai_runtime.state import State, again_after_a_move, agent_state, first_
 REMEMBERED = 10_000
 # Somebody else has put something of another type there.
 LASTING = "WRONGTYPE"
+# Its place in EVAL script 1 key.
+KEY = 3
 
 log = logging.getLogger(__name__)
 
@@ -42,6 +43,7 @@ class Answers:
         self._state = state
         # An agent's tasks are done here and nowhere else, mostly: what was written last is still there.
         self._documents: OrderedDict[str, tuple[int, dict[str, Any]]] = OrderedDict()
+        self._failed = False  # the last round
 
     def write(self, answers: Sequence[Answer]) -> Written:
         """Of each task the first answer stays. Harmless when it is repeated, as after an error on the way."""
@@ -59,8 +61,7 @@ class Answers:
                 log.warning("the state of the agent %s can't be written: %s", agent, version)
                 continue
             if not version:
-                last = {"last_task": latest[agent]}
-                document = self._state.update(agent_state(agent), functools.partial(operator.or_, last))
+                document = self._state.update(agent_state(agent), functools.partial(dict, last_task=latest[agent]))
                 version, value = document.version, document.value
             self._documents[agent] = int(version), value
             self._documents.move_to_end(agent)
@@ -74,14 +75,21 @@ class Answers:
 
     def _run(self, commands: list[list[object]]) -> list[Any]:
         def run() -> list[Any]:
-            with self._state.client.pipeline() as pipeline:  # type: ignore[no-untyped-call]  # redis-py has no types here
+            client = self._state.client
+            if self._failed:
+                client.nodes_manager.initialize()  # slots may have other masters now
+            self._failed = True
+            with client.pipeline() as pipeline:  # type: ignore[no-untyped-call]  # redis-py has no types here
                 for command in commands:
-                    pipeline.execute_command(*command)
+                    # Otherwise redis-py (8.1) asks one node for the key of each script, a journey each, and goes on asking it when it is dead.
+                    node = client.get_node_from_key(command[KEY])  # type: ignore[no-untyped-call]  # redis-py has no types here
+                    pipeline.execute_command(*command, target_nodes=node)
                 found = cast("list[Any]", pipeline.execute(raise_on_error=False))
             for each in found:
                 # What is said of one key, and will be said again, is no reason to keep the others waiting.
                 if isinstance(each, Exception) and not str(each).startswith(LASTING):
                     raise each
+            self._failed = False
             return found
 
         try:
