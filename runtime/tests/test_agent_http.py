@@ -28,7 +28,7 @@ class Recorded:
     def __init__(self, answer=None, error=None):
         self.submitted, self.waited, self.answer, self.error = [], [], answer, error
 
-    async def submit(self, task_id, request):
+    async def submit(self, task_id, request, awaited=True):
         if self.error:
             raise self.error
         self.submitted.append((task_id, request))

@@ -6,12 +6,12 @@ import asyncio
 import uuid
 
 import pytest
-from servers_here import agent, environment, wait_for, worker
+from servers_here import agent, environment, partition_worker, wait_for, worker
 
 from sutazai_runtime.agent.service import QueueService
 from sutazai_runtime.inference import EchoBackend, TaskRequest, answer_once
 from sutazai_runtime.partitioning import partition_names
-from sutazai_runtime.state import State, connect
+from sutazai_runtime.state import State, connect, task_answer
 from sutazai_runtime.tasks.app import create_app
 from sutazai_runtime.tasks.routing import TaskSettings
 
@@ -52,6 +52,7 @@ def waited(broker_settings, redis_settings, look_seconds: float, prompt: str, to
         pytest.param(NEVER, "Why?", True, False, id="it is told of an answer"),
         pytest.param(NEVER, "Why? " * 20_000, True, False, id="a long one is fetched when it is told"),
         pytest.param(NEVER, "Why?", True, True, id="before it waits"),
+        pytest.param(NEVER, "Why? " * 2_000, True, True, id="a long one before it waits"),
         pytest.param(0.02, "Why?", False, False, id="a worker of an earlier release tells nobody"),
     ],
 )
@@ -76,3 +77,27 @@ def test_a_worker_tells_the_agent_that_asked(topology, broker_settings, redis_se
         # A task that was done before: whoever asks again is told again.
         again = {**TASK, "task_id": answer.json()["task_id"], "prompt": "19"}
         assert running.http.post("/v1/tasks", json=again).json()["output"] == "19"
+
+
+def test_nobody_is_told_of_an_answer_that_nobody_waits_for(topology, broker_settings, redis_settings, tmp_path):
+    variables = environment(broker_settings, redis_settings, SUTAZAI_INFERENCE_BACKEND="echo")
+    with (
+        partition_worker(tmp_path, variables, *partition_names()),
+        agent(tmp_path, variables) as running,
+        connect(redis_settings) as client,
+    ):
+        # Of one node, which tells in the order in which it was told.
+        ids = (str(uuid.uuid4()) for _ in range(1000))
+        node = client.get_primaries()[0]
+        unawaited, awaited, *_ = (each for each in ids if client.get_node_from_key(task_answer(each)) == node)
+        subscription = client.pubsub(node)
+        subscription.psubscribe("updates:*")
+        assert subscription.get_message(timeout=60)["type"] == "psubscribe"
+        running.http.post("/v1/tasks", json={**TASK, "task_id": unawaited}, headers={"Prefer": "respond-async"})
+        assert running.http.post("/v1/tasks", json={**TASK, "task_id": awaited}).status_code == 200
+        heard = ""
+        while awaited not in heard:
+            heard += subscription.get_message(timeout=60)["data"]
+        subscription.close()
+        assert unawaited not in heard
+        assert running.http.get(f"/v1/tasks/{unawaited}").json()["status"] == "done"

@@ -66,11 +66,11 @@ def parsed_id(task_id: str) -> str:
         raise Problem(HTTPStatus.NOT_FOUND, f"{task_id[:64]!r} is no task's id: those are UUIDs") from None
 
 
-async def take(service: Service, request: TaskRequest) -> str:
+async def take(service: Service, request: TaskRequest, awaited: bool = True) -> str:
     """The id of a task that was taken. Nothing is taken when this raises a Problem with a status below 500."""
     task_id = str(request.task_id or uuid.uuid4())
     try:
-        await service.submit(task_id, request)
+        await service.submit(task_id, request, awaited)
     except Overloaded as error:
         raise Problem(HTTPStatus.SERVICE_UNAVAILABLE, f"{error}: ask again", task_id=task_id) from error
     except NotTaken as error:
@@ -89,7 +89,7 @@ async def submit(service: Service, request: TaskRequest, wait_seconds: float) ->
             HTTPStatus.NOT_IMPLEMENTED,
             "this agent does tasks itself and would lose one that nobody waits for: wait for the answer",
         )
-    task_id = await take(service, request)
+    task_id = await take(service, request, awaited=wait_seconds > 0)
     answer = await service.wait(task_id, wait_seconds) if wait_seconds > 0 else None
     if answer is None and wait_seconds > 0 and not service.keeps_tasks:
         raise Problem(HTTPStatus.GATEWAY_TIMEOUT, f"no answer within {wait_seconds:g} s", task_id=task_id)

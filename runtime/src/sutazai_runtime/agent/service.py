@@ -36,8 +36,8 @@ REMEMBERED = 10_000
 LONGEST_PAUSE_SECONDS = 1.0
 # After which it is looked whether a text has grown without a word of it.
 QUIET_SECONDS = 1.0
-# Tasks whose answer was told before anybody waited for it, or that nobody will wait for.
-EARLY = 1_000
+# Tasks whose answer was told before the broker's confirmation, or after who waited has gone. Longer answers aren't kept, but fetched.
+EARLY, EARLY_CHARACTERS = 1_000, 4_096
 # Nodes of the broker whose confirmation is waited for, one after another.
 PATIENCE = 3
 
@@ -60,7 +60,8 @@ class Service(Protocol):
     def keeps_tasks(self) -> bool:
         """Whether a task that was taken outlives this process."""
 
-    async def submit(self, task_id: str, request: TaskRequest) -> None: ...
+    async def submit(self, task_id: str, request: TaskRequest, awaited: bool = True) -> None:
+        """`awaited`: whether `wait` or `follow` comes next."""
 
     async def wait(self, task_id: str, seconds: float) -> Answer | None: ...
 
@@ -92,11 +93,12 @@ class QueueService:
         self._lock = threading.Lock()
         # By the answers' keys.
         self._waiting: dict[str, list[asyncio.Future[Answer]]] = {}
-        self._early: OrderedDict[str, None] = OrderedDict()
+        self._early: OrderedDict[str, str] = OrderedDict()
         self._followed: dict[str, asyncio.Queue[tuple[str, int, str]]] = {}
         self._notices: Notices | None = None
         self._looking: set[asyncio.Task[int | None]] = set()  # asyncio itself forgets tasks that nobody holds
         self._poller: asyncio.Task[None] | None = None
+        self._pause = poll_seconds  # between two looks; it outlasts the moments in which nobody waits
 
     def state(self) -> State:
         """Connected when first needed: tasks are taken while Redis is away, too."""
@@ -105,8 +107,12 @@ class QueueService:
                 self._state = self._connect()
             return self._state
 
-    async def submit(self, task_id: str, request: TaskRequest) -> None:
-        arguments, channel = request.model_dump(exclude={"task_id"}), self._listen().channel
+    async def submit(self, task_id: str, request: TaskRequest, awaited: bool = True) -> None:
+        arguments, notices = request.model_dump(exclude={"task_id"}), self._listen()
+        # Word of an answer goes to every node of Redis, so there is none for nobody.
+        channel = notices.channel if awaited else ""
+        # What was told of this id before may have been deleted since.
+        self._early.pop(task_answer(task_id), None)
         task = IN_ORDER if request.in_order else UNORDERED
         try:
             with tracing.span("publish", SpanKind.PRODUCER, task=task, id=task_id):
@@ -139,7 +145,7 @@ class QueueService:
                 attempt, number, text = answer.split(" ", 2)
                 self._followed[key].put_nowait((attempt, int(number), text))
         elif key not in self._waiting:
-            self._early[key] = None
+            self._early[key] = answer if len(answer) <= EARLY_CHARACTERS else ""
             if len(self._early) > EARLY:
                 self._early.popitem(last=False)
         elif answer:
@@ -156,8 +162,7 @@ class QueueService:
         key, future = task_answer(task_id), asyncio.get_running_loop().create_future()
         self._waiting.setdefault(key, []).append(future)
         if key in self._early:
-            del self._early[key]
-            self._look_soon(key)
+            self._told(key, self._early.pop(key))
         if self._poller is None or self._poller.done():
             # For all who wait, so in nobody's trace.
             self._poller = asyncio.create_task(self._poll(), context=contextvars.Context())
@@ -198,16 +203,15 @@ class QueueService:
             whole.cancel()
 
     async def _poll(self) -> None:
-        pause = self._poll_seconds
         while self._waiting:
-            await asyncio.sleep(pause)
+            await asyncio.sleep(self._pause)
             found = await self._look(list(self._waiting))
             # Workers of an earlier release don't tell, and a subscription may be lost.
             told = self._notices is not None and self._notices.listening
-            pause = (
+            self._pause = (
                 self._poll_seconds
                 if found or (found is not None and not told)
-                else min(2 * pause, LONGEST_PAUSE_SECONDS)
+                else min(2 * self._pause, LONGEST_PAUSE_SECONDS)
             )
 
     def _look_soon(self, key: str) -> None:
@@ -216,15 +220,18 @@ class QueueService:
         looking.add_done_callback(self._looking.discard)
 
     async def _look(self, keys: list[str]) -> int | None:
-        """How many answers were found; None if Redis couldn't be asked."""
+        """How many answers were found that nobody has told of meanwhile; None if Redis couldn't be asked."""
+        if not keys:
+            return 0
         try:
             answers = await self._run(self._readers, lambda: self.state().first_of_all({key: key for key in keys}))
         except (RedisError, OSError) as error:
             log.warning("answers can't be read: %r", error)
             return None
-        for key, answer in answers.items():
-            self._answer(key, answer)
-        return len(answers)
+        untold = answers.keys() & self._waiting.keys()
+        for key in untold:
+            self._answer(key, answers[key])
+        return len(untold)
 
     async def _run(self, threads: ThreadPoolExecutor, call: Callable[[], T]) -> T:
         """With the caller's trace, which a thread of the pool doesn't know."""
@@ -256,7 +263,7 @@ class LocalService:
         self._tasks: OrderedDict[str, asyncio.Future[Answer]] = OrderedDict()
         self._unfinished = 0
 
-    async def submit(self, task_id: str, request: TaskRequest) -> None:
+    async def submit(self, task_id: str, request: TaskRequest, awaited: bool = True) -> None:
         if task_id in self._tasks:
             return
         if self._unfinished >= self._most:
