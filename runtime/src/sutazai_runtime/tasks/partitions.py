@@ -20,7 +20,7 @@ import signal
 import sys
 import threading
 import time
-from collections import deque
+from collections import Counter, deque
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
@@ -61,7 +61,7 @@ AT_ONCE = 32
 HELD_SECONDS = 1700
 # How long acknowledgements of such answers are gathered: each by itself is as dear to the broker as a task. What isn't acknowledged when a worker dies is
 # done again, and keeps its answer.
-GATHER_SECONDS = 0.1
+GATHER_SECONDS = 0.5
 # The connection to the broker waits meanwhile.
 REDIS_SECONDS, REDIS_RETRIES = 2.0, 1
 REDIS_ERRORS = (RedisError, RedisClusterException, OSError)
@@ -133,6 +133,7 @@ class Settled:
     done: list[Delivery] = field(default_factory=list)
     dead: list[Delivery] = field(default_factory=list)
     rows: list[str] = field(default_factory=list)
+    of_partition: Counter[Partition] = field(default_factory=Counter)
     since: float = field(default_factory=time.monotonic)
 
     def __len__(self) -> int:
@@ -399,6 +400,7 @@ class Worker(Line):
         if not self._settled:
             self._settled = Settled()
         (self._settled.dead if outcome.dead else self._settled.done).append(delivery)
+        self._settled.of_partition[partition] += 1
         partition.settled += 1
         if self._recorder.queue and answer and delivery.request:
             row = row_of(delivery.task_id, delivery.request, answer, tracing.traceparent(delivery.span))
@@ -410,7 +412,9 @@ class Worker(Line):
         if not settled:
             return
         hurried = not self._backend.instant or settled.dead or self._stopping.is_set()
-        if hurried or len(settled) >= AT_ONCE // 2 or time.monotonic() - settled.since >= GATHER_SECONDS:
+        # The broker gives out no more of a partition that has AT_ONCE here.
+        runs_dry = max(settled.of_partition.values()) >= AT_ONCE // 2
+        if hurried or runs_dry or time.monotonic() - settled.since >= GATHER_SECONDS:
             self._settled = Settled()
             self._recorder.record(messages_of(settled.rows), functools.partial(self._forget, settled))
 
