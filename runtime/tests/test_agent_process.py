@@ -14,6 +14,7 @@ from pathlib import Path
 import grpc
 import httpx
 import pytest
+import uvloop
 from grpc_health.v1 import health_pb2, health_pb2_grpc
 from servers_here import (
     AGENT_COMMAND,
@@ -82,7 +83,7 @@ def test_an_answers_body_is_sent_without_waiting_for_the_client():
             writer.close()
             return await said
 
-    assert asyncio.run(run())
+    assert uvloop.run(run())
 
 
 def test_the_service_time_is_kept_and_tasks_are_done_one_at_a_time(tmp_path):

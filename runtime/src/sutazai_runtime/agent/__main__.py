@@ -17,6 +17,7 @@ import sys
 from collections.abc import Iterator, Sequence
 
 import uvicorn
+import uvloop
 from pydantic import ValidationError
 
 from sutazai_runtime import tracing
@@ -159,7 +160,7 @@ def main(arguments: Sequence[str] | None = None) -> None:
         settings = with_options(AgentSettings.load(), given)
         tracing.start("agent", tracing.TracingSettings.load())
         service, backend = service_of(settings, given)
-        asyncio.run(serve(settings, service, backend, history_of(settings)))
+        uvloop.run(serve(settings, service, backend, history_of(settings)))
     except (CannotStart, ValidationError) as error:
         sys.exit(f"The agent can't start: {error}")
 
