@@ -2,16 +2,22 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 import threading
 from collections import Counter
 
+import grpc
 import httpx
 import pytest
 from test_agent_http import Recorded, ask
 
 from sutazai_runtime.agent.callers import CONSUMER
+from sutazai_runtime.agent.rpc import Rpc
 from sutazai_runtime.agent.service import LocalService
+from sutazai_runtime.agent.settings import AgentSettings
+from sutazai_runtime.agent.tasks_pb2 import SubmitRequest
+from sutazai_runtime.agent.tasks_pb2_grpc import TasksStub
 from sutazai_runtime.failures import Refused, Unavailable
 from sutazai_runtime.inference import EchoBackend, TaskRequest
 from sutazai_runtime.memory import moving
@@ -22,6 +28,7 @@ from sutazai_runtime.partitioning import ModuloRouter
 from sutazai_runtime.settings import CannotStart, MemorySettings
 from sutazai_runtime.tasks.work import request_of
 from tests.integration import chroma_servers
+from tests.integration.ports import free_ports
 
 WHOSE = {"tenant_id": 42, "agent_id": "agent-1"}
 ECHO = EchoBackend()
@@ -91,6 +98,30 @@ def test_a_task_is_reminded_when_it_asks_for_it(servers):
     assert "It is 4711." in answer["output"] and answer["output"].endswith("What is the door code?")
     assert len(answer["recalled"]) == 1
     assert ask(service, json={**task, "recall": 3, "agent_id": "new"}).json()["output"] == "What is the door code?"
+
+
+def test_a_task_is_reminded_by_grpc_too(servers):
+    backend = EchoBackend(0, memory(servers))
+    StoreRequest(**WHOSE, passages=[{"text": "It is 4711.", "id": "door"}]).ask(backend, print)
+
+    async def run(recall):
+        (port,) = free_ports(1)
+        server = Rpc(AgentSettings(host="127.0.0.1", grpc_port=port), LocalService(backend, 1, 9))
+        await server.start()
+        try:
+            async with grpc.aio.insecure_channel(f"127.0.0.1:{port}") as channel:
+                return await TasksStub(channel).Submit(SubmitRequest(**WHOSE, prompt="The code?", recall=recall))
+        finally:
+            await server.stop(0)
+
+    async def all_three():
+        reminded, unreminded = await run(3), await run(0)
+        assert "It is 4711." in reminded.output and reminded.recalled == ["door"]
+        assert unreminded.output == "The code?" and not unreminded.recalled
+        with pytest.raises(grpc.RpcError, match="recall: Input should be less than or equal to 50"):
+            await run(51)
+
+    asyncio.run(all_three())
 
 
 def test_what_is_stored_again_is_there_once_and_forgotten_it_is_gone(servers):

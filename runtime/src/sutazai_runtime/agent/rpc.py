@@ -17,6 +17,7 @@ from sutazai_runtime.agent import tasks_pb2, tasks_pb2_grpc
 from sutazai_runtime.agent.handling import Outcome, Problem, find, parsed, submit
 from sutazai_runtime.agent.service import Service
 from sutazai_runtime.agent.settings import AgentSettings
+from sutazai_runtime.memory.requests import RecallRequest, plain
 from sutazai_runtime.settings import CannotStart
 
 SERVICE = "sutazai.agent.v1.Tasks"
@@ -33,7 +34,8 @@ CODES = {
 def answer_of(outcome: Outcome) -> tasks_pb2.Answer:
     body = outcome.body()
     known = {field.name for field in tasks_pb2.Answer.DESCRIPTOR.fields}
-    return tasks_pb2.Answer(**{key: str(value) for key, value in body.items() if key in known})
+    recalled = body.pop("recalled", ())
+    return tasks_pb2.Answer(recalled=recalled, **{key: str(value) for key, value in body.items() if key in known})
 
 
 class Tasks(tasks_pb2_grpc.TasksServicer):
@@ -41,12 +43,12 @@ class Tasks(tasks_pb2_grpc.TasksServicer):
         self._settings, self._service = settings, service
 
     async def Submit(self, request: Any, context: Any) -> tasks_pb2.Answer:
-        body = {"tenant_id": request.tenant_id, "agent_id": request.agent_id, "prompt": request.prompt}
+        body = {name: getattr(request, name) for name in ("tenant_id", "agent_id", "prompt", "recall")}
         longest = self._settings.wait_seconds
         wait = min(request.wait_seconds, longest) if request.HasField("wait_seconds") else longest
         try:
             with tracing.span("agent Submit", SpanKind.SERVER, caller(context)):
-                task = parsed({**body, "task_id": request.task_id or None})
+                task = plain(parsed({**body, "task_id": request.task_id or None}, RecallRequest))
                 return answer_of(await submit(self._service, task, wait))
         except Problem as problem:
             return await refuse(context, problem)
