@@ -5,3 +5,4 @@ minor_changes:
     ``X-Trace-Id``.
   - >-
     haproxy - a request's trace begins at the load balancer and has the id of ``X-Edge-Request-Id``. Headers of clients that say otherwise are removed.
+    ``haproxy_traced_percent`` says how many requests are recorded.

@@ -309,6 +309,20 @@ def test_a_requests_trace_has_its_id_whatever_the_client_says(edge):
     assert not {"tracestate", "baggage"} & set(seen)
 
 
+def test_a_part_of_the_requests_is_traced(edge):
+    parts = {"lb-1": {"haproxy_traced_percent": 0}, "lb-2": {"haproxy_traced_percent": "50"}}
+    succeeded(edge.role("configure", of=parts, haproxy_rate_limits_enabled=False))
+    try:
+        for name, wanted in (("lb-1", {"00"}), ("lb-2", {"00", "01"})):
+            edge.balancers[name].reload()
+            seen = [edge.balancers[name].request()[2]["traceparent"] for _ in range(40)]
+            assert {re.fullmatch("00-[0-9a-f]{32}-[0-9a-f]{16}-(..)", each)[1] for each in seen} == wanted
+    finally:
+        succeeded(edge.role("configure"))
+        for balancer in edge.balancers.values():
+            balancer.reload()
+
+
 def until_refused(balancer: Balancer, keys: tuple[str, str]) -> tuple[int, int, tuple[int, dict, dict]]:
     """How many requests got through, in how many of the clock's minutes, and what the first one was told that didn't."""
     begun = time.time() // 60

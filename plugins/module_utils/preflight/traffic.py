@@ -191,4 +191,29 @@ def edge_rates(inventory: Inventory) -> list[Problem]:
     ]
 
 
-RULES = (alone, balanced_gateways, swarm_managers, idle_agents, crowded_agents, address_pools, router_ids, edge_rates)
+def traced_shares(inventory: Inventory) -> list[Problem]:
+    """What isn't a whole number is refused with the other variables' types."""
+    return [
+        Problem(
+            f"{percent} percent of the requests can't be traced.",
+            host.where("haproxy_traced_percent"),
+            "Give a whole number from 0 to 100.",
+            (host.name,),
+        )
+        for host in inventory.members("load_balancers")
+        if (percent := str(host.get("haproxy_traced_percent", 100))).removeprefix("-").isdecimal()
+        and not 0 <= int(percent) <= 100
+    ]
+
+
+RULES = (
+    alone,
+    balanced_gateways,
+    swarm_managers,
+    idle_agents,
+    crowded_agents,
+    address_pools,
+    router_ids,
+    edge_rates,
+    traced_shares,
+)

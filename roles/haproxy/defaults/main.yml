@@ -20,6 +20,7 @@ haproxy_proxies: []
 haproxy_rate_limits_enabled: true
 haproxy_client_requests_per_second: 100
 haproxy_key_requests_per_second: 200
+haproxy_traced_percent: 100
 haproxy_key_header: X-API-Key
 haproxy_routes: "{{ lookup('sutazai.platform.host_variable', 'gateway_routes', host=haproxy_gateways | first | default(''), default={}) }}"
 haproxy_connections_maximum: 20000

@@ -118,6 +118,10 @@ argument_specs:
         description: Requests a second with the same API key, over ten seconds.
         type: int
         default: 200
+      haproxy_traced_percent:
+        description: Of the requests, how many gateways, agents and workers record in traces, from 0 to 100. The others have an id, too, for the logs.
+        type: int
+        default: 100
       haproxy_key_header:
         description: Header that has the API key.
         type: str

@@ -591,6 +591,11 @@ CASES = [
         ("The virtual router id 256 is out of range.", "variable keepalived_virtual_router_id", "from 1 to 255"),
     ),
     Case(
+        "more traces than requests",
+        load_balancers(haproxy_traced_percent=150),
+        ("150 percent of the requests can't be traced.", "variable haproxy_traced_percent", "from 0 to 100"),
+    ),
+    Case(
         "a rate limit of 0 at the edge",
         load_balancers(haproxy_key_requests_per_second=0),
         (
