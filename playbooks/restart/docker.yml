@@ -4,7 +4,14 @@
 # (restart_entry: upgrade).
 - name: Restart engines one at a time
   ansible.builtin.import_playbook: ../parts/restart.yml
-  vars: {restart_what: container engines, restart_role: swarm, restart_hosts: "docker_restart_needed:docker_restart_leader"}
+  vars:
+    restart_what: container engines
+    restart_role: swarm
+    restart_hosts: docker_restart_needed:docker_restart_leader
+    # Unless the inventory says it, agents run elsewhere first. Otherwise the next engine stops before those of this one answer again.
+    swarm_restart_drain: >-
+      {{ hostvars[inventory_hostname].swarm_restart_drain
+         | default(restart_spread | default(true) and 'agents' in group_names and groups['agents'] | length > 1) }}
 
 - name: Verify the Swarm
   ansible.builtin.import_playbook: ../parts/verify.yml

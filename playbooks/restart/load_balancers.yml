@@ -8,15 +8,10 @@
   serial: 1
   tags: [haproxy, keepalived]
   tasks:
-    - name: Let another one hold the virtual address
-      ansible.builtin.include_role:
-        name: sutazai.platform.keepalived
-        tasks_from: "{{ restart_entry | default('restart') }}"
-    - name: Restart HAProxy
-      ansible.builtin.include_role:
-        name: sutazai.platform.haproxy
-        tasks_from: "{{ restart_entry | default('restart') }}"
-      when: restart_haproxy | default(true)
+    - name: Let another one hold the virtual address, and restart HAProxy without an alert
+      ansible.builtin.include_tasks: ../tasks/restart_quietly.yml
+      vars:
+        restart_roles: "{{ ['keepalived', 'haproxy'] if restart_haproxy | default(true) else ['keepalived'] }}"
 
 - name: Check HAProxy
   ansible.builtin.import_playbook: ../parts/verify.yml

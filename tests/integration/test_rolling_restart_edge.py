@@ -101,6 +101,14 @@ def test_one_component(platform, component):
     assert in_turns(platform.noted(), ALL[component]) == ALL[component]
 
 
+def test_agents_leave_an_engine_before_it_stops(platform):
+    note = platform.note("{{ inventory_hostname }} {{ 'drained' if swarm_restart_drain else 'not' }}")
+    platform.write("roles/swarm/tasks/restart.yml", [note])
+    done = platform.run(rolling_restart_component="swarm")
+    assert done.returncode == 0, done.stdout[-4000:] + done.stderr
+    assert sorted(each for each in platform.noted() if "drained" in each) == ["agent-1 drained", "agent-2 drained"]
+
+
 def test_the_holder_of_the_address_keeps_it_when_the_other_is_lost(platform):
     done = platform.run(rolling_restart_component="load_balancers", lost="lb-2")
     assert done.returncode != 0

@@ -42,8 +42,8 @@ INSTALLED_BY = {
 }
 #: Restarted by a play that knows both, or at once by the role itself, as nobody misses them for a moment.
 RESTARTED_BY = {
-    "haproxy": "Restart HAProxy",
-    "keepalived": "Let another one hold the virtual address",
+    "haproxy": "Let another one hold the virtual address, and restart HAProxy without an alert",
+    "keepalived": "Let another one hold the virtual address, and restart HAProxy without an alert",
     "registry": "registry : Restart it where it runs with older settings",
     "redis_copier": "redis_copier : Restart what runs with older settings",
     "registrar": "registrar : Restart what runs with older settings",

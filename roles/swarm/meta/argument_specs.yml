@@ -62,6 +62,7 @@ argument_specs:
       swarm_restart_drain: &swarm_restart_drain
         description:
           - Whether a host's containers are moved elsewhere before its engine restarts. Otherwise they stop with it and start again on it.
+          - Unless it is set, C(rolling_restart.yml) and C(rolling_upgrade.yml) move those of the group C(agents), if that has two hosts or more.
           - A Swarm moves nothing back by itself. C(docker service update --force) spreads a service anew.
         type: bool
         default: false
