@@ -91,6 +91,32 @@ tests:
             exp_annotations:
               summary: "celery-worker@x.service on a-1 ends by itself again and again."
               runbook: docs/alerts.md#unitkeepsending
+  - name: of two checks one came right while Prometheus was restarted
+    interval: 10s
+    input_series:
+      - {series: 'up{job="checks",host="watch-1"}', values: 1x5 _ 1x20}
+      - {series: 'sutazai_failing_checks{job="checks",service="fabio",host="a-1"}', values: _x5 1}
+      - {series: 'sutazai_failing_checks{job="checks",service="fabio",host="a-2"}', values: _x5 1 _ 1x20}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: ServiceFails
+        exp_alerts:
+          - exp_labels: {severity: critical, service: fabio, host: a-2}
+            exp_annotations: {summary: "fabio on a-2 fails its check in Consul, and gets no requests.", runbook: docs/alerts.md#servicefails}
+  - name: a host comes back at 120 s without its agents, and one of them stays registered
+    interval: 10s
+    input_series:
+      - {series: 'up{job="consul",host="a-1"}', values: 1x5 0x5 1x20}
+      - {series: 'up{job="ai-agent",host="a-1",instance="forgotten"}', values: 1x5 0x11 stale}
+      - {series: 'up{job="ai-agent",host="a-1",instance="stays"}', values: 1x5 0x26}
+    alert_rule_test:
+      - {eval_time: 160s, alertname: ComponentDown}
+      - {eval_time: 170s, alertname: AgentDown}
+      - eval_time: 180s
+        alertname: AgentDown
+        exp_alerts:
+          - exp_labels: {severity: warning, job: ai-agent, host: a-1, instance: stays}
+            exp_annotations: {summary: "The agent at stays on a-1 doesn't answer, and isn't replaced.", runbook: docs/alerts.md#agentdown}
   - name: Consul's agent hangs, its host doesn't
     interval: 10s
     input_series:

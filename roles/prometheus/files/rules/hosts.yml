@@ -17,15 +17,27 @@ groups:
           summary: "{{ $labels.host }} doesn't answer."
           runbook: docs/alerts.md#hostdown
       - alert: ComponentDown
-        expr: up{job!~"queues|units"} == 0 and on (host) up{job!="units"} == 1
+        expr: up{job!~"queues|units|ai-agent"} == 0 and on (host) up{job!="units"} == 1
         for: 20s
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.job }} on {{ $labels.host }} doesn't answer, though the host does."
           runbook: docs/alerts.md#componentdown
+      # Agents come and go. One is registered before it answers, and until its host's engine says that it is gone.
+      - alert: AgentDown
+        expr: up{job="ai-agent"} == 0 and on (host) up{job!="units"} == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The agent at {{ $labels.instance }} on {{ $labels.host }} doesn't answer, and isn't replaced."
+          runbook: docs/alerts.md#agentdown
       # What can't be asked for metrics, or answers Prometheus but not its clients. Daemons that systemd starts again need no one.
+      # Only the last scrape counts: a Prometheus that was restarted takes what failed before for true, for five minutes.
       - alert: ServiceFails
-        expr: max by (host, service) (sutazai_failing_checks) > 0 unless on (host) up{job!~"queues|units"} == 0
+        expr: >-
+          max by (host, service) (sutazai_failing_checks
+          unless timestamp(sutazai_failing_checks) < on (job) group_left () timestamp(up{job="checks"})) > 0
+          unless on (host) up{job!~"queues|units"} == 0
         for: 30s
         labels: {severity: critical}
         annotations:
