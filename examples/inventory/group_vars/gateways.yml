@@ -19,6 +19,7 @@ gateway_routes:
       tls: {server_name: fabio.service.consul}
       upstreams: [{name: fabio}]
       idle_timeout_seconds: 300
+      retries: 8 # they outlast the seconds in which Fabio still chooses the agents of a dead host
       active_check: {path: /health, interval_seconds: 2, timeout_seconds: 1, unhealthy_after: 2}
   routes:
     - {name: agents, service: agents, path: /v1, repeatable: true}
