@@ -2,15 +2,15 @@
 
 runtime/.venv/bin/python -m pytest --capture=no benchmarks/answers.py
 
-BEFORE=<another checkout> measures its runtime in turns with this one's. It is a pytest file for the sake of the servers of the runtime's tests.
+BEFORE="<commit or checkout> …" measures their runtimes in turns with this one's. It is a pytest file for the sake of the servers of the runtime's tests.
 """
 
 from __future__ import annotations
 
 import contextlib
+import functools
 import json
 import os
-import signal
 import statistics
 import subprocess
 import sys
@@ -31,21 +31,19 @@ from servers_here import (  # noqa: E402 found by the path above
     partition_worker,
     redis_settings,
     topology,
-    wait_for,
     worker,
 )
 
+from benchmarks.plain import NAME as PLAIN  # noqa: E402 found by the path above
+from benchmarks.plain import Plain, plain  # noqa: E402 found by the path above
+from benchmarks.processes import Process, spending  # noqa: E402 found by the path above
 from benchmarks.report import keep  # noqa: E402 found by the path above
 from sutazai_runtime.partitioning import partition_names  # noqa: E402 found by the path above
-from tests.integration import rabbitmq_servers, redis_servers  # noqa: E402 found by the path above
-from tests.integration.ports import free_ports  # noqa: E402 found by the path above
 
 __all__ = ["broker", "broker_settings", "redis_settings", "topology"]
 
 RESULTS = CHECKOUT / "benchmarks" / "answers"
-PLAIN = "FastAPI and Celery"
-ROUNDS, WARM_SECONDS, SECONDS, CLIENTS = 3, 3, 12, 8
-TICKS = os.sysconf("SC_CLK_TCK")
+ROUNDS, WARM_SECONDS, SECONDS, CLIENTS = 3, 2, 8, 8
 LAYERS = ("agent", "worker", "broker", "redis")
 #: Clients that keep their connections, each with an agent id of its own.
 CLIENT = """
@@ -68,26 +66,12 @@ print(json.dumps({"times": times, "failed": len(failed)}))
 """
 
 
-def processes() -> Iterator[tuple[int, int, str, float]]:
-    """Id, session, command line and seconds of the processor of each."""
-    for entry in Path("/proc").iterdir():
-        if entry.name.isdigit():
-            with contextlib.suppress(OSError):
-                fields = (entry / "stat").read_text().rpartition(")")[2].split()
-                command = (entry / "cmdline").read_text().replace("\0", " ")
-                yield int(entry.name), int(fields[3]), command, sum(map(int, fields[11:13])) / TICKS
-
-
-def spent(agents: int, workers: int, brokers: int) -> dict[str, float]:
-    """Seconds by layer. Worker and broker are sessions of their own, Redis are the servers of the runtime's tests."""
-    found = dict.fromkeys(LAYERS, 0.0)
-    for process, session, command, seconds in processes():
-        layer = {agents: "agent"}.get(process) or {workers: "worker", brokers: "broker"}.get(session)
-        if not layer and "redis-server" in command.split(" ")[0]:
-            layer = "redis"
-        if layer:
-            found[layer] += seconds
-    return found
+def layer_of(running: SetUp | Plain, brokers: int, process: Process) -> str | None:
+    """Worker and broker are sessions of their own. Redis are the servers on loopback, not a lab's."""
+    if "redis-server 127.0.0.1:" in process.command:
+        return "redis"
+    sessions = {running.worker: "worker", brokers: "broker"}
+    return "agent" if process.number == running.agent else sessions.get(process.session)
 
 
 def load(port: int, seconds: float) -> dict[str, Any]:
@@ -126,48 +110,34 @@ def platform(source: Path, directory: Path, variables: dict[str, str]) -> Iterat
         yield SetUp(running.http.base_url.port, running.process.pid, working.pid)
 
 
-@contextlib.contextmanager
-def plain(directory: Path, amqp: int) -> Iterator[SetUp]:
-    """benchmarks/plain_setup.py with the same broker, and a Redis of its own: one server without TLS."""
-    redis, port = free_ports(2)
-    login = f"{rabbitmq_servers.ADMINISTRATOR}:{rabbitmq_servers.PASSWORD}"
-    variables = {"PLAIN_BROKER": f"amqp://{login}@127.0.0.1:{amqp}//", "PLAIN_REDIS": f"redis://127.0.0.1:{redis}/0"}
-    commands = [
-        [redis_servers.BINARY, "--port", str(redis), "--bind", "127.0.0.1", "--save", ""],
-        [sys.executable, "-m", "celery", "-A", "benchmarks.plain_setup", "worker"],
-        [sys.executable, "-m", "uvicorn", "benchmarks.plain_setup:http", "--port", str(port), "--no-access-log"],
-    ]
-    with (directory / "plain.log").open("w") as log, contextlib.ExitStack() as stack:
-        started = []
-        for command in commands:
-            environment = {**os.environ, **variables, "PYTHONPATH": str(CHECKOUT)}
-            process = subprocess.Popen(
-                command, env=environment, cwd=CHECKOUT, stdout=log, stderr=log, start_new_session=True
-            )
-            stack.callback(process.wait)
-            stack.callback(os.killpg, process.pid, signal.SIGKILL)
-            started.append(process.pid)
-        wait_for(lambda: load(port, 0.2)["times"], "FastAPI and Celery don't answer")
-        yield SetUp(port, started[2], started[1])
+def runtime_at(commit: str, directory: Path) -> Path:
+    archive = subprocess.run(["git", "archive", commit, "runtime/src"], cwd=CHECKOUT, check=True, capture_output=True)
+    directory.mkdir()
+    subprocess.run(["tar", "-x"], input=archive.stdout, cwd=directory, check=True)
+    return directory
 
 
 def test_answers(topology, broker, broker_settings, redis_settings, tmp_path):
     variables = environment(broker_settings, redis_settings, SUTAZAI_INFERENCE_BACKEND="echo")
-    set_ups = {"now": lambda: platform(CHECKOUT, tmp_path, variables), PLAIN: lambda: plain(tmp_path, broker.amqp)}
-    if os.environ.get("BEFORE"):
-        set_ups = {"before": lambda: platform(Path(os.environ["BEFORE"]), tmp_path, variables), **set_ups}
+    sources = {
+        before: Path(before) if Path(before).is_dir() else runtime_at(before, tmp_path / f"before-{number}")
+        for number, before in enumerate(os.environ.get("BEFORE", "").split())
+    }
+    set_ups = {
+        name: functools.partial(platform, source, tmp_path, variables)
+        for name, source in {**sources, "now": CHECKOUT}.items()
+    }
+    set_ups[PLAIN] = functools.partial(plain, tmp_path, broker)
     rows: dict[str, list[dict[str, float]]] = {name: [] for name in set_ups}
     for _round in range(ROUNDS):
         for name, set_up in set_ups.items():
             with set_up() as running:
                 load(running.port, WARM_SECONDS)
-                pids = (running.agent, running.worker, broker.process.pid)
-                began = spent(*pids)
-                said = load(running.port, SECONDS)
-                ended = spent(*pids)
+                with spending(functools.partial(layer_of, running, broker.process.pid)) as spent:
+                    said = load(running.port, SECONDS)
             times = said["times"]
             assert times and not said["failed"], said["failed"]
-            costs = {layer: (ended[layer] - began[layer]) * 1000 / len(times) for layer in LAYERS}
+            costs = {layer: spent[layer] * 1000 / len(times) for layer in LAYERS}
             row = {"rate": len(times) / SECONDS, "median": statistics.median(times), "sum": sum(costs.values())}
             rows[name].append({**row, "p99": statistics.quantiles(times, n=100)[98], **costs})
             print(name, {key: round(value, 1) for key, value in rows[name][-1].items()}, flush=True)

@@ -6,23 +6,41 @@ import os
 import subprocess
 from pathlib import Path
 
-from lab import inventory, keys, settings
+from benchmarks.lab import LOGS
+from lab import combined, converge, inventory, keys, settings
 
 ROOT = Path(__file__).resolve().parent.parent
 
 
 class Hosts:
-    """Asked and told by SSH. `more_hosts` is the LAB_MORE_HOSTS that the lab was made with."""
+    """Asked and told by SSH. `more_hosts` is the LAB_MORE_HOSTS that the lab was made with; by default the lab says it."""
 
-    def __init__(self, more_hosts: str) -> None:
-        self.settings = settings.load(ROOT, {**os.environ, "LAB_MORE_HOSTS": more_hosts})
-        everyone = inventory.load(*self.settings.host_files)
-        self.addresses = {host.name: self.settings.address(host.index) for host in everyone}
+    def __init__(self, more_hosts: str | None = None) -> None:
+        told = {} if more_hosts is None else {"LAB_MORE_HOSTS": more_hosts}
+        self.settings = combined.as_made(settings.load(ROOT, {**os.environ, **told}))
+        self.everyone = inventory.load(*self.settings.host_files)
+        self.addresses = {host.name: self.settings.address(host.index) for host in self.everyone}
         self.virtual_address = self.settings.address(60)
 
     def called(self, *groups: str) -> list[str]:
         """The hosts that are called like one of these groups: manager-1, manager-2, …"""
         return sorted(name for name in self.addresses if name.rpartition("-")[0] in groups)
+
+    def members(self, group: str) -> list[str]:
+        return [host.name for host in self.everyone if group in host.groups]
+
+    def play(self, name: str, playbook: str, *options: str) -> None:
+        """On the lab as it was made; `name` is that of its log."""
+        log = LOGS / f"{name}.log"
+        LOGS.mkdir(parents=True, exist_ok=True)
+        command = ["ansible-playbook", "-i", str(self.settings.made_inventory), playbook, *options]
+        variables = {**os.environ, **converge.environment(self.settings)}
+        with log.open("w", encoding="utf-8") as output:
+            done = subprocess.run(
+                command, cwd=ROOT, env=variables, stdin=subprocess.DEVNULL, stdout=output, stderr=output, check=False
+            )
+        if done.returncode:
+            raise SystemExit(f"{playbook} failed, see {log}")
 
     def ssh(self, host: str, command: str) -> list[str]:
         return [*keys.arguments(self.settings, self.addresses[host]), command]

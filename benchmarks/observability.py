@@ -8,20 +8,21 @@ Run from the checkout's root on a lab that is up, healthy and watched (`LAB_MORE
 from __future__ import annotations
 
 import argparse
+import contextlib
 import json
+import math
 import os
-import subprocess
 import sys
 import time
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime
 from typing import Any
 
-from benchmarks import failover
+from benchmarks import failover, platform
 from benchmarks.failover import ROOT, Row
 from benchmarks.hosts import Hosts
 from benchmarks.lab import say
-from benchmarks.report import keep
+from benchmarks.report import keep, kept
 
 RESULTS = ROOT / "benchmarks" / "observability"
 HOSTS_FILE = "tests/e2e/monitoring_hosts.yml"
@@ -31,7 +32,7 @@ TOLD = "/run/told-benchmark"
 HOLD_SECONDS = 75
 #: Until an alert of something that has ended would have come.
 QUIET_SECONDS = 75
-CALM_SECONDS = 600
+CALM_SECONDS = 3600
 #: Takes what Alertmanager sends, and notes when.
 LISTENER = f"""
 import http.server, json, time
@@ -76,17 +77,30 @@ FAULTS = {
         ("kill_process", "process killed, which systemd starts again"),
     )
 }
+RESTARTED = (
+    *("consul", "rabbitmq", "redis", "postgresql", "gateways", "fabio", "load_balancers"),
+    *("swarm", "workers", "autoscaler", "monitoring", "victoriametrics", "tracing"),
+)
 PLAYBOOKS = {
     f"{component}-restarted": (f"{component} restarted member by member", f"rolling_restart_component={component}")
-    for component in ("consul", "rabbitmq", "redis", "postgresql", "monitoring")
+    for component in RESTARTED
 }
 CALM = "calm"
+#: The kills of benchmarks/platform.py, whose own page is written, too. It has a row for each.
+UNDER_LOAD = "under-load"
+LOAD_RATE, LOAD_APART_SECONDS, LOAD_DOWN_SECONDS = 25, 90, 60
 
 
-def listen(hosts: Hosts) -> None:
-    for host in WATCHING:
-        hosts.run(host, f"systemctl stop listener 2>/dev/null; rm -f {TOLD}; touch {TOLD}")
-        hosts.run(host, 'systemd-run --quiet --collect --unit=listener python3 -c "$(cat)"', stdin=LISTENER.encode())
+@contextlib.contextmanager
+def listening(hosts: Hosts) -> Iterator[None]:
+    """Runs at the same time share the listeners, as when components are restarted during the calm."""
+    with contextlib.ExitStack() as stack:
+        for host in WATCHING:
+            if not hosts.says(host, "systemctl is-active listener"):
+                start = f': > {TOLD}; systemd-run --quiet --collect --unit=listener python3 -c "$(cat)"'
+                hosts.run(host, start, stdin=LISTENER.encode())
+                stack.callback(hosts.run, host, f"systemctl stop listener; rm {TOLD}")
+        yield
 
 
 def told(hosts: Hosts) -> list[dict[str, Any]]:
@@ -94,13 +108,15 @@ def told(hosts: Hosts) -> list[dict[str, Any]]:
     return sorted((json.loads(line) for line in lines), key=lambda entry: entry["at"])
 
 
-def of_alerts(notes: Iterable[Mapping[str, Any]], began: float, ended: float) -> dict[str, dict[str, float | None]]:
+def of_alerts(
+    notes: Iterable[Mapping[str, Any]], began: float, ended: float, until: float = math.inf
+) -> dict[str, dict[str, float | None]]:
     """Each alert that was told of: seconds from the fault until people knew, and from its end until they knew that."""
     found: dict[str, dict[str, float | None]] = {}
     for note in notes:
         for alert in note["alerts"]:
-            if datetime.fromisoformat(alert["startsAt"]).timestamp() < began:
-                continue  # a former one, which people are told of once more that it is over
+            if not began <= datetime.fromisoformat(alert["startsAt"]).timestamp() < until:
+                continue  # of another fault
             labels = alert["labels"]
             name = " ".join(filter(None, (labels["alertname"], labels.get("host") or labels.get("name"))))
             entry = found.setdefault(name, {"told_seconds": None, "resolved_seconds": None})
@@ -125,7 +141,6 @@ def until_quiet(hosts: Hosts) -> list[dict[str, Any]]:
 
 
 def fault(hosts: Hosts, name: str) -> dict[str, Any]:
-    listen(hosts)
     row = FAULTS[name]
     report = failover.run(name, row, 0, ["inventories/lab", HOSTS_FILE], [])
     time.sleep(QUIET_SECONDS / 3)
@@ -134,35 +149,35 @@ def fault(hosts: Hosts, name: str) -> dict[str, Any]:
     return {"title": row.title, "victim": report["victim"], "lost": report["lost"], "alerts": alerts}
 
 
+def under_load(lab: platform.Lab, only: Sequence[str]) -> dict[str, dict[str, Any]]:
+    lab.down_seconds, faults = LOAD_DOWN_SECONDS, list[platform.Injected]()
+    chosen = only or list(platform.FAULTS)
+    seconds = 2 * platform.SETTLE_SECONDS + LOAD_APART_SECONDS * len(chosen)
+    platform.record("single kills" if only else "kills", platform.measure(lab, LOAD_RATE, seconds, chosen, faults))
+    notes = until_quiet(lab)
+    return {
+        each.fault: {
+            "title": f"killed under load: {each.fault}",
+            "victim": each.host,
+            "alerts": of_alerts(notes, each.at, each.until, next_one),
+        }
+        for each, next_one in zip(faults, [*(each.at for each in faults[1:]), math.inf], strict=True)
+    }
+
+
 def played(hosts: Hosts, name: str) -> dict[str, Any]:
-    listen(hosts)
     title, variable = PLAYBOOKS[name]
-    command = [
-        "ansible-playbook",
-        "-i",
-        "inventories/lab",
-        "-i",
-        HOSTS_FILE,
-        "playbooks/rolling_restart.yml",
-        "-e",
-        variable,
-    ]
-    log = failover.LOGS / f"observability-{name}.log"
-    log.parent.mkdir(parents=True, exist_ok=True)
     began = time.time()
-    with log.open("w", encoding="utf-8") as output:
-        if subprocess.run(command, cwd=ROOT, stdout=output, stderr=output, check=False).returncode:
-            sys.exit(f"{name} failed, see {log}")
+    hosts.play(f"observability-{name}", "playbooks/rolling_restart.yml", "-e", variable)
     ended = time.time()
     time.sleep(QUIET_SECONDS)
     return {"title": title, "seconds": round(ended - began), "alerts": of_alerts(until_quiet(hosts), began, ended)}
 
 
 def calm(hosts: Hosts, seconds: int) -> dict[str, Any]:
-    listen(hosts)
     began = time.time()
     requests = json.loads(hosts.run("client-1", f"python3 - {seconds}", stdin=CALLER.encode()))
-    title = f"nothing for {seconds // 60} minutes, with {requests['answered']} requests answered and {requests['failed']} failed"
+    title = f"calm load for {seconds // 60} minutes, with {requests['answered']} requests answered and {requests['failed']} failed"
     return {"title": title, "seconds": seconds, "alerts": of_alerts(told(hosts), began, time.time())}
 
 
@@ -183,32 +198,36 @@ def write(rows: Mapping[str, Mapping[str, Any]]) -> None:
     text = (
         "# Alerts as people get them\n\n"
         "Made by `.venv/bin/python -m benchmarks.observability` on the lab: seconds from the fault until the webhook of `alertmanager_receivers` was "
-        f"called, and from its end until it was called again. A fault lasts {HOLD_SECONDS} s. {datetime.now(UTC):%Y-%m-%d}, all hosts on "
-        f"{os.cpu_count()} cores, one run each.\n\n"
+        f"called, and from its end until it was called again. A fault lasts {HOLD_SECONDS} s, and {LOAD_DOWN_SECONDS} s under the load of "
+        f"{LOAD_RATE} requests a second. All hosts on {os.cpu_count()} cores, one run each; `runs.json` has the dates.\n\n"
     )
     keep(RESULTS, rows, text + table(rows))
 
 
 def main(arguments: Sequence[str] | None = None) -> None:
-    names = [*FAULTS, *PLAYBOOKS, CALM]
+    names = [*FAULTS, UNDER_LOAD, *PLAYBOOKS, CALM]
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("rows", nargs="*", metavar="ROW", help=f"of {', '.join(names)}; default: all")
     parser.add_argument("--seconds", type=int, default=CALM_SECONDS, help="of calm")
+    parser.add_argument("--kill", action="append", default=[], choices=platform.FAULTS, help="under load; default: all")
     given = parser.parse_args(arguments)
     if unknown := set(given.rows) - set(names):
         parser.error(f"no such row: {', '.join(sorted(unknown))}")
     os.environ["PATH"] = f"{ROOT / '.venv/bin'}:{os.environ['PATH']}"
-    hosts, path = Hosts(HOSTS_FILE), RESULTS / "runs.json"
-    rows = json.loads(path.read_text(encoding="utf-8")) if path.exists() else {}
-    for name in given.rows or names:
-        if name == CALM:
-            rows[name] = calm(hosts, given.seconds)
-        else:
-            rows[name] = (fault if name in FAULTS else played)(hosts, name)
-        say(f"{name}: {rows[name]['alerts'] or 'nothing'}")
-        write({each: rows[each] for each in names if each in rows})
-    for host in WATCHING:
-        hosts.run(host, f"systemctl stop listener; rm -f {TOLD}")
+    lab = platform.Lab()
+    with listening(lab):
+        for name in given.rows or names:
+            if name == UNDER_LOAD:
+                found = under_load(lab, given.kill)
+            elif name == CALM:
+                found = {name: calm(lab, given.seconds)}
+            else:
+                found = {name: (fault if name in FAULTS else played)(lab, name)}
+            for row in found.values():
+                row["date"] = f"{datetime.now(UTC):%Y-%m-%d}"
+                say(f"{row['title']}: {row['alerts'] or 'nothing'}")
+            rows = kept(RESULTS) | found
+            write({each: rows[each] for each in (*FAULTS, *platform.FAULTS, *PLAYBOOKS, CALM) if each in rows})
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""What people set up instead of the platform: FastAPI and Celery with their defaults, for benchmarks/answers.py."""
+"""What people set up instead of the platform: FastAPI and Celery with their defaults. benchmarks/plain.py runs it."""
 
 import os
 

@@ -17,13 +17,14 @@ import statistics
 import threading
 import time
 import zipfile
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Any
 
 from benchmarks.hosts import ROOT, Hosts
 from benchmarks.lab import say
+from benchmarks.report import keep, kept
 from lab import builds
 
 RESULTS = ROOT / "benchmarks" / "platform"
@@ -33,12 +34,11 @@ PLACE = "/root/platform-load"
 RATE, SECONDS = 25, 1200
 BARS = {"accept": 0.9999, "answer": 0.999}
 SETTLE_SECONDS = 30
-DOWN_SECONDS = 20
 
 
 class Lab(Hosts):
-    def __init__(self) -> None:
-        super().__init__(HOSTS_FILE)
+    #: How long a killed host stays away.
+    down_seconds = 20
 
     def first(self, group: str, command: str) -> str:
         """The first of the hosts that are called so where the command succeeds."""
@@ -46,6 +46,16 @@ class Lab(Hosts):
             if self.says(name, command):
                 return name
         raise SystemExit(f"No host {group}-… for which this holds: {command}")
+
+    def postgresql_leader(self) -> str:
+        return self.first("postgresql", "curl -sk -o /dev/null -f https://$(hostname -I | cut -d' ' -f1):8008/primary")
+
+    def history(self, run: str) -> dict[str, int]:
+        """What agent_data has of a run's tasks."""
+        psql = f"runuser -u postgres -- psql --dbname=application -At --set=run={run}"
+        query = b"SELECT count(*), count(DISTINCT task_id) FROM agent_data WHERE starts_with(task_id::text, :'run')"
+        rows, tasks = self.run(self.postgresql_leader(), psql, query).split("|")
+        return {"rows": int(rows), "tasks": int(tasks)}
 
     def vegeta(self, targets: str, *options: str) -> dict[str, Any]:
         """What it reports, of an attack by the client host."""
@@ -70,7 +80,7 @@ def whole_host(choose: Callable[[Lab], str]) -> Callable[[Lab], str]:
     def kill(lab: Lab) -> str:
         host = choose(lab)
         lab.container("kill", host)
-        time.sleep(DOWN_SECONDS)
+        time.sleep(lab.down_seconds)
         lab.container("start", host)
         return host
 
@@ -95,11 +105,7 @@ FAULTS: dict[str, Callable[[Lab], str]] = {
     "Redis master's host": whole_host(
         lambda lab: lab.first("redis", "grep -q 'myself,master.*connected [0-9]' /var/lib/redis/nodes.conf")
     ),
-    "PostgreSQL leader's host": whole_host(
-        lambda lab: lab.first(
-            "postgresql", "curl -sk -o /dev/null -f https://$(hostname -i | cut -d' ' -f1):8008/primary"
-        )
-    ),
+    "PostgreSQL leader's host": whole_host(Lab.postgresql_leader),
 }
 
 
@@ -111,13 +117,13 @@ class Injected:
     until: float
 
 
-def inject(lab: Lab, began: float, seconds: float, done: list[Injected]) -> None:
+def inject(lab: Lab, began: float, seconds: float, chosen: Sequence[str], done: list[Injected]) -> None:
     """One after another, evenly over the run, each with time to heal."""
-    apart = (seconds - 2 * SETTLE_SECONDS) / len(FAULTS)
-    for number, (name, fault) in enumerate(FAULTS.items()):
+    apart = (seconds - 2 * SETTLE_SECONDS) / len(chosen)
+    for number, name in enumerate(chosen):
         time.sleep(max(0.0, began + SETTLE_SECONDS + number * apart - time.time()))
         at = time.time()
-        host = fault(lab)
+        host = FAULTS[name](lab)
         done.append(Injected(name, host, at, time.time()))
         say(f"{name}: {host}")
 
@@ -167,14 +173,15 @@ def by_fault(lines: Iterable[dict[str, Any]], faults: list[Injected]) -> dict[st
     return {name: dict(counts) for name, counts in result.items()}
 
 
-def measure(lab: Lab, row: str, rate: int, seconds: int) -> dict[str, object]:
-    run, faults = secrets.token_hex(4), list[Injected]()
-    say(f"{row}: {rate * seconds} requests, {rate} a second, run {run}")
-    thread = threading.Thread(target=inject, args=(lab, time.time(), seconds, faults), daemon=True)
-    if row == "kills":
+def measure(lab: Lab, rate: int, seconds: int, chosen: Sequence[str], faults: list[Injected]) -> dict[str, object]:
+    """With the chosen ones of FAULTS. What is killed is added to `faults`."""
+    run = secrets.token_hex(4)
+    say(f"{rate * seconds} requests, {rate} a second, run {run}")
+    thread = threading.Thread(target=inject, args=(lab, time.time(), seconds, chosen, faults), daemon=True)
+    if chosen:
         thread.start()
     said = lab.client("load", run, rate, seconds)
-    if row == "kills":
+    if chosen:
         thread.join()
     time.sleep(SETTLE_SECONDS)
     found = lab.client("check", run, rate, seconds)
@@ -186,6 +193,8 @@ def measure(lab: Lab, row: str, rate: int, seconds: int) -> dict[str, object]:
         "accept": figures(said, "accept"),
         "answer": figures(said, "answer"),
         "tasks": became(said, found),
+        "history": lab.history(run),
+        "down_seconds": lab.down_seconds,
         "faults": {each.fault: each.host for each in faults},
         "requests_after": by_fault(said, faults),
         "reasons": dict(reasons.most_common(8)),
@@ -217,13 +226,22 @@ def report(runs: dict[str, dict]) -> str:
             f"{name} ({run['date']}): {tasks['accepted']} accepted, {tasks['lost']} lost, {tasks['still_queued']} still queued, "
             f"{tasks['wrong_answers']} answered wrongly, {tasks['answered_twice_differently']} answered twice differently.",
         ]
+        if "history" in run:
+            lines.append("The history has {rows} rows of {tasks} tasks.".format(**run["history"]))
         if run["faults"]:
+            lines.append(f"A killed host was started again after {run['down_seconds']} s.")
             lines += ["", "| killed | host | asked once more, failed until the next one |", "|---|---|---|"]
             lines += [
                 f"| {fault} | {host} | {shlex.join(f'{what}: {n}' for what, n in run['requests_after'].get(fault, {}).items()) or 'none'} |"
                 for fault, host in run["faults"].items()
             ]
     return "\n".join(lines) + "\n"
+
+
+def record(row: str, run: dict[str, object]) -> None:
+    say(f"{row}: {json.dumps(run)}")
+    runs = {**kept(RESULTS), row: run}
+    keep(RESULTS, runs, report(runs))
 
 
 def main() -> None:
@@ -233,14 +251,8 @@ def main() -> None:
     parser.add_argument("--seconds", type=int, default=SECONDS)
     arguments = parser.parse_args()
     lab = Lab()
-    RESULTS.mkdir(exist_ok=True)
-    path = RESULTS / "runs.json"
-    runs = json.loads(path.read_text(encoding="utf-8")) if path.exists() else {}
     for row in arguments.rows:
-        runs[row] = measure(lab, row, arguments.rate, arguments.seconds)
-        say(f"{row}: {json.dumps(runs[row])}")
-        path.write_text(json.dumps(runs, indent=1) + "\n", encoding="utf-8")
-        (RESULTS / "README.md").write_text(report(runs), encoding="utf-8")
+        record(row, measure(lab, arguments.rate, arguments.seconds, list(FAULTS) if row == "kills" else [], []))
 
 
 if __name__ == "__main__":
