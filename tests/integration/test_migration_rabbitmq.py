@@ -117,6 +117,9 @@ def test_all_messages_arrive_there_and_back(sides: tuple[Side, Side]) -> None:
     assert step(sides, "rehearse")["says"] == ["20 messages went to the new broker and back."]
     assert set(new.queues()) == {"orders", "urgent"}
 
+    # Nobody reads while a step is taken, however long that takes, and a full queue drops its oldest messages.
+    for side in sides:
+        side.ask("PUT", f"policies/{side.vhost}/limits", {"pattern": "^orders$", "definition": {"max-length": 10000}})
     sent: list[str] = []
     stop = threading.Event()
 
