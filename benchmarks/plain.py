@@ -10,9 +10,9 @@ from pathlib import Path
 from benchmarks.processes import listens, started, wait_until
 from tests.integration import rabbitmq_servers, redis_servers
 from tests.integration.ports import free_ports
+from tests.tools.run import CHECKOUT
+from tests.tools.runtime import PYTHON
 
-ROOT = Path(__file__).resolve().parent.parent
-PYTHON = ROOT / "runtime" / ".venv" / "bin" / "python"
 NAME = "FastAPI and Celery"
 
 
@@ -32,7 +32,7 @@ def plain(directory: Path, broker: rabbitmq_servers.Node) -> Iterator[Plain]:
     variables = {
         "PLAIN_BROKER": f"amqp://{rabbitmq_servers.ADMINISTRATOR}:{rabbitmq_servers.PASSWORD}@127.0.0.1:{broker.amqp}//",
         "PLAIN_REDIS": f"redis://127.0.0.1:{redis}/0",
-        "PYTHONPATH": str(ROOT),
+        "PYTHONPATH": str(CHECKOUT),
     }
     commands = [
         [str(redis_servers.BINARY), "--port", str(redis), "--bind", "127.0.0.1", "--save", ""],

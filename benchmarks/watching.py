@@ -26,7 +26,7 @@ import yaml
 
 from benchmarks.hosts import ROOT, Hosts
 from benchmarks.lab import say
-from benchmarks.report import keep
+from benchmarks.report import keep, kept
 
 RESULTS = ROOT / "benchmarks" / "watching"
 CLIENT, GATEWAY = "backup-2", "gateway-1"
@@ -232,8 +232,7 @@ def main(arguments: Sequence[str] | None = None) -> None:
     given = parser.parse_args(arguments)
     if unknown := set(given.rows) - set(names):
         parser.error(f"no such row: {', '.join(sorted(unknown))}")
-    hosts, path = Hosts(given.hosts_file), RESULTS / "runs.json"
-    rows = json.loads(path.read_text(encoding="utf-8")) if path.exists() else {}
+    hosts, rows = Hosts(given.hosts_file), kept(RESULTS)
     load(hosts, "01")  # so that nothing is measured for the first time
     for name in given.rows or names:
         if name.startswith("targets-"):

@@ -239,8 +239,7 @@ class Cluster:
         while True:
             last = no_leader_problem(self.api.url)
             try:
-                answer = self.api.get("/v1/status/leader", anonymous=True)
-                if answer.ok and answer.data:
+                if self.api.leader().ok:
                     return
             except Unreachable as error:
                 if not self.act:

@@ -195,7 +195,7 @@ def look(parameters: dict[str, Any]) -> dict[str, Any]:
             problems.append(f"{parameters['token_file']} holds no token.")
     api = ConsulApi(parameters)
     try:
-        leader = api.get("/v1/status/leader", anonymous=True)
+        leader = api.leader()
         result["leader_address"] = result["leader"] = leader.data if leader.ok else ""
         if not result["leader_address"]:
             problems.append(no_leader_problem(api.url))
