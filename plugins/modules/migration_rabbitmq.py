@@ -106,7 +106,7 @@ attributes:
   diff_mode: {support: none, description: What was done is told in words.}
 notes:
   - The new broker needs the plugins C(rabbitmq_shovel) and C(rabbitmq_shovel_management), the old one C(rabbitmq_management).
-  - A message may come twice when a connection breaks. Its exchange and routing key are then those of its queue.
+  - A message may come twice when a connection breaks, or on the way back. Its exchange and routing key are those of its queue.
 """
 
 EXAMPLES = r"""

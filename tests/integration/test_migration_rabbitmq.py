@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
+import contextlib
 import shutil
 import tempfile
 import threading
-import time
 from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.sutazai.platform.plugins.module_utils.migration.rabbitmq_move import PREFETCH
 from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.api import Api
 
 from tests.integration.modules import run_module
@@ -93,6 +94,25 @@ def step(
     )
 
 
+@contextlib.contextmanager
+def publishing(side: Side, name: str) -> Iterator[list[str]]:
+    sent: list[str] = []
+    stop = threading.Event()
+
+    def publish() -> None:
+        while not stop.wait(0.02):
+            sent.append(f"{name} {len(sent)}")
+            assert side.publish(sent[-1])
+
+    client = threading.Thread(target=publish)
+    client.start()
+    try:
+        yield sent
+    finally:
+        stop.set()
+        client.join()
+
+
 def test_what_cant_be_moved_is_named_before_anything_is_made(sides: tuple[Side, Side]) -> None:
     said = step(sides, "examine", without=[], leave=["gone"])["msg"]
     assert "urgent has x-max-priority" in said
@@ -120,31 +140,33 @@ def test_all_messages_arrive_there_and_back(sides: tuple[Side, Side]) -> None:
     # Nobody reads while a step is taken, however long that takes, and a full queue drops its oldest messages.
     for side in sides:
         side.ask("PUT", f"policies/{side.vhost}/limits", {"pattern": "^orders$", "definition": {"max-length": 10000}})
-    sent: list[str] = []
-    stop = threading.Event()
-
-    def publish() -> None:
-        while not stop.is_set():
-            sent.append(f"old {len(sent)}")
-            assert old.publish(sent[-1])
-            time.sleep(0.01)
-
-    client = threading.Thread(target=publish)
-    client.start()
     received: list[str] = []
-    try:
+
+    def receive(side: Side, wanted: set[str]) -> None:
+        eventually(lambda: received.extend(side.take()) or wanted <= set(received))
+
+    # Each once, if nothing is under way when the shovels turn.
+    with publishing(old, "first") as sent:
         assert step(sides, "switch")["done"]
-        eventually(lambda: received.extend(new.take()) or len(received) > 50)
-        assert new.publish("of a client that has moved")
-        back = step(sides, "switch", "absent")
-        assert back["done"], back
-    finally:
-        stop.set()
-        client.join()
-    received += old.take()
+        receive(new, {"first 50"})
+    receive(new, set(sent))
+    eventually(lambda: "orders\t0" in old.node.ctl("list_queues", "name", "messages").splitlines())
+    assert new.publish("of a client that has moved")
+    assert step(sides, "switch", "absent")["done"]
+    receive(old, {"of a client that has moved"})
+    assert Counter(received) == Counter(["waiting", "of a client that has moved", *sent])
+
+    # Otherwise those may come twice that a shovel has held, which follow each other.
+    received.clear()
+    with publishing(old, "second") as sent:
+        assert step(sides, "switch")["done"]
+        receive(new, {"second 50"})
+        assert step(sides, "switch", "absent")["done"]
+    receive(old, set(sent))
     counted = Counter(received)
-    assert counted.keys() == {"waiting", "of a client that has moved", *sent}
-    assert set(counted.values()) == {1}
+    assert counted.keys() == set(sent) and max(counted.values()) <= 2
+    twice = [number for number, text in enumerate(sent) if counted[text] == 2]
+    assert not twice or twice[-1] - twice[0] < PREFETCH
 
     assert not step(sides, "declare", "absent").get("failed")
     # Killed just before its end, it is ended by the next one.

@@ -17,7 +17,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.api impo
 from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.definitions import some
 
 REHEARSAL = f"{OWN}-rehearsal"
-#: So many messages at most come twice when a connection breaks.
+#: So many messages at most of a queue come twice when its shovel ends: when a connection breaks, or it is turned round. It can't be told to finish first.
 PREFETCH = 100
 RECONNECT_SECONDS = 2
 START_SECONDS = 60
@@ -26,7 +26,8 @@ REHEARSED = 20
 QUIET_SECONDS = 10
 #: How the address of the shovel's own cluster begins.
 LOCAL = "amqp:///"
-#: Counted now; statistics are some seconds old.
+#: How old the numbers of a queue's messages may be, also without statistics.
+COUNTED_SECONDS = 6
 TOTALS = "?disable_stats=true&enable_queue_totals=true"
 
 
@@ -188,6 +189,7 @@ class Move:
         if new.missing(path("vhosts", new.vhost)):  # a run that was killed has removed everything but the note
             self.delete(path("global-parameters", OWN))
             return {}
+        time.sleep(COUNTED_SECONDS)
         there, read = new.queues(), new.readers()
         # With the virtual host everything in it goes, also what clients have made there.
         going = there.keys() if made.get("vhosts") else there.keys() & set(made.get("queues", []))
@@ -304,6 +306,7 @@ class Move:
         for queue in queues:
             self.carry(queue, back)
         self.wait_until_they_run(queues)
+        time.sleep(COUNTED_SECONDS if back else 0)  # until now the shovels have filled these queues
         left = set(queues)
 
         def emptied() -> bool:
