@@ -294,6 +294,7 @@ class ModelServer:
     def __init__(self) -> None:
         self.statuses: list[int] = []
         self.prompts: list[str] = []  # as they came
+        self.context = 100_000  # characters
         self.words = ["Because", " it", " is", " so."]
         self.asked, self.may_answer = threading.Event(), threading.Event()
         self.may_answer.set()
@@ -304,6 +305,11 @@ class ModelServer:
                 body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
                 outer.prompts.append(body["prompt"] if "prompt" in body else body["messages"][-1]["content"])
                 outer.asked.set()
+                if len(outer.prompts[-1]) > outer.context and body.get("truncate") is False:
+                    self.send_response(400)
+                    self.end_headers()
+                    self.wfile.write(b'{"error":"the input length exceeds the context length"}')
+                    return
                 if self.path == "/api/chat" and not outer.statuses:
                     self.talk()
                     return

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import json
+import uuid
 
 import pytest
 from servers_here import agent, environment, worker
 from test_agent_http import Recorded, ask
 
-from sutazai_runtime.agent.service import LocalService
+from sutazai_runtime.agent.repeating import Place, Reader
+from sutazai_runtime.agent.service import LocalService, NotTaken, Overloaded
 from sutazai_runtime.chat import Diverged, Growing
 from sutazai_runtime.inference import EchoBackend
 
@@ -47,6 +49,7 @@ def test_a_conversation_is_gone_on_with():
         ({"model": "gpt-9"}, {}, 404, "no model 'gpt-9'"),
         ({}, {"X-Tenant-Id": "mine"}, 400, "x-tenant-id"),
         ({}, {"X-Tenant-Id": "0"}, 400, "tenant_id"),
+        ({"stream": True}, {"Last-Event-ID": "7"}, 400, "event_id of a stream's chunk"),
     ],
 )
 def test_what_cannot_be_done_is_refused_as_clients_know_it(changes, headers, status, says):
@@ -54,6 +57,71 @@ def test_what_cannot_be_done_is_refused_as_clients_know_it(changes, headers, sta
     answer = ask(service, path=CHAT, json={**ASKED, **changes}, headers=headers)
     assert answer.status_code == status and says in answer.json()["error"]["message"]
     assert answer.headers["x-should-retry"] == "false" and not service.submitted
+
+
+@pytest.mark.parametrize(("error", "status"), [(Overloaded("it is full"), 429), (NotTaken("it is away"), 503)])
+def test_a_stream_that_is_not_taken_is_refused_before_it_begins(error, status):
+    answer = ask(Recorded(error=error), path=CHAT, json={**ASKED, "stream": True})
+    assert (answer.status_code, answer.headers["retry-after"]) == (status, "1")
+
+
+@pytest.mark.parametrize(("path", "body"), [(CHAT, ASKED), ("/v1/embeddings", {"input": "Why?"})])
+def test_a_request_that_is_repeated_is_the_same_task_and_nobody_elses(path, body):
+    def task(key, tenant="1", edge=None):
+        service = Recorded()
+        headers = {"Idempotency-Key": key, "X-Tenant-Id": tenant, "X-Edge-Request-Id": str(edge or uuid.uuid4())}
+        ask(service, path=path, json=body, headers=headers)
+        return service.submitted[0]
+
+    edge = uuid.uuid4()
+    assert task("a") == task("a") and task("", edge=edge) == task("", edge=edge)
+    assert len({each[0] for each in (task("a"), task("b"), task("a", "2"), task(""), task(""))}) == 5
+
+
+def test_a_task_has_a_seed_of_its_own_unless_it_is_given_one():
+    service = Recorded()
+    for more in ({}, {}, {"seed": 0}):
+        ask(service, path=CHAT, json={**ASKED, **more})
+    one, other, given = (request.chat.options["seed"] for _id, request in service.submitted)
+    assert one != other and given == 0
+
+
+@pytest.mark.parametrize("read", range(8))
+def test_a_client_gets_what_it_has_not_read_however_the_text_is_cut(read):
+    first = Place(uuid.uuid4(), "task")
+    reader = Reader(Place.of({"Last-Event-ID": str(first.after("Grüß 🙂!"[:read]))}))
+    assert "".join(map(reader.unread, ["", "Grü", "", "ß", " 🙂!"])) == "Grüß 🙂!"[read:]
+    assert reader.place == first.after("Grüß 🙂!")
+
+
+@pytest.mark.parametrize("read", ["Why not", "Why is it so? And more"])
+def test_a_stream_does_not_go_on_from_another_text(read):
+    body = {**ASKED, "stream": True}
+    begun = chunks(ask(LocalService(EchoBackend(), 1, 9), path=CHAT, json=body).text)[0]
+    headers = {"Last-Event-ID": str(Place.of({"Last-Event-ID": begun["event_id"]}).after(read))}
+    text = ask(LocalService(EchoBackend(), 1, 9), path=CHAT, json=body, headers=headers).text
+    assert chunks(text)[-1]["error"]["code"] == "answer_changed"
+    assert "[DONE]" not in text and not any(map(said, chunks(text)))
+
+
+def test_a_broken_stream_goes_on_at_another_agent(topology, broker_settings, redis_settings, model_server, tmp_path):
+    model_server.may_answer.clear()
+    variables = environment(broker_settings, redis_settings, **model_server.variables)
+    body = {**ASKED, "stream": True}
+    with worker(tmp_path, variables, "inference"):
+        with agent(tmp_path, variables) as one, one.http.stream("POST", CHAT, json=body) as answer:
+            last = next(chunk for line in answer.iter_lines() for chunk in chunks(line) if said(chunk))
+        text, headers = said(last), {"Last-Event-ID": last["event_id"]}
+        with agent(tmp_path, variables) as other:
+            refused = other.http.post(CHAT, json=body, headers={**headers, "X-Tenant-Id": "2"})
+            assert refused.status_code == 400 and "of another request" in refused.text
+            with other.http.stream("POST", CHAT, json=body, headers=headers) as answer:
+                for line in filter(None, answer.iter_lines()):
+                    text += "".join(map(said, chunks(line)))
+                    if text == "Because it":
+                        model_server.may_answer.set()
+    assert (text, line) == ("Because it is so.", "data: [DONE]")
+    assert len(model_server.prompts) == 1
 
 
 def test_pieces_that_are_missing_come_twice_or_from_another_attempt():
@@ -97,3 +165,7 @@ def test_an_answer_is_read_while_it_grows(topology, broker_settings, redis_setti
         assert "the model server says 404" in chunks(failed)[-1]["error"]["message"] and "[DONE]" not in failed
         model_server.statuses[:] = [404]
         assert running.http.post(CHAT, json=ASKED).status_code == 502
+        model_server.context = 5
+        refused = running.http.post(CHAT, json=ASKED)
+        assert (refused.status_code, refused.json()["error"]["code"]) == (400, "context_length_exceeded")
+        assert chunks(running.http.post(CHAT, json=body).text)[-1] == refused.json()

@@ -12,7 +12,7 @@ from servers_here import messages_in
 
 from sutazai_runtime.partitioning import partition_names, routing_key_of
 from sutazai_runtime.tasks.app import CannotPublish, create_app
-from sutazai_runtime.tasks.publisher import NotConfirmed, Publisher
+from sutazai_runtime.tasks.publisher import NotConfirmed, Publisher, Rejected
 from sutazai_runtime.tasks.routing import TaskSettings
 from sutazai_runtime.tasks.work import IN_ORDER
 
@@ -61,6 +61,21 @@ def test_only_what_has_no_queue_is_refused(empty, broker_settings):
     before, lost, after = with_publisher(broker_settings, use, queues=queues, routes={"ai.inference.*": "lost"})
     assert isinstance(lost, CannotPublish) and "Is rabbitmq_topology applied" in str(lost)
     assert before + after == [None] * 40
+
+
+def test_a_full_queue_is_told_from_a_broker_that_is_away(topology, broker_settings):
+    bounded = {"x-queue-type": "quorum", "x-max-length": 2, "x-overflow": "reject-publish"}
+    topology.put("/queues/%2F/small", json={"durable": True, "arguments": bounded}).raise_for_status()
+    topology.post("/bindings/%2F/e/tasks/q/small", json={"routing_key": "small"}).raise_for_status()
+
+    async def use(publisher):
+        for _ in range(100):  # a quorum queue takes some more than it should
+            await publisher.publish("ai.inference.generate", str(uuid.uuid4()), TASK, "", 60)
+
+    queues = [{"name": "small", "routing_key": "small", "priority": 1}]
+    with pytest.raises(Rejected, match="the queue is full"):
+        with_publisher(broker_settings, use, queues=queues, routes={"ai.inference.*": "small"})
+    topology.delete("/queues/%2F/small")
 
 
 def test_what_a_lost_connection_had_under_way_is_sent_again(empty, topology, broker_settings):

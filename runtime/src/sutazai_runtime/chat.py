@@ -91,6 +91,9 @@ class Pieces:
 class Diverged(Exception):
     """Another attempt says something else than what was passed on already."""
 
+    def __str__(self) -> str:
+        return "the answer was begun anew and is another one now"
+
 
 class Growing:
     """A text that is told in pieces, by one attempt or several, and how much of it was passed on."""
@@ -121,4 +124,4 @@ class Growing:
             return new
         if whole is None and self._passed_on.startswith(text):
             return ""  # it isn't as far as the one before
-        raise Diverged("the answer was begun anew and is another one now")
+        raise Diverged

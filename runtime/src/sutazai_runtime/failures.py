@@ -7,3 +7,7 @@ class Unavailable(Exception):
 
 class Refused(Exception):
     """No answer, now or later."""
+
+
+class TooLong(Refused):
+    """More was said than the model can read. Agents know it by this name, with which a failed task's reason begins."""

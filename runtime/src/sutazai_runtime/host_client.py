@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import socket
 import ssl
 from pathlib import Path
 from typing import Protocol
@@ -11,6 +12,13 @@ import httpx
 
 # It logs every request, of which a task has several.
 logging.getLogger("httpx").setLevel(logging.WARNING)
+# A model may be silent for minutes. A host that has lost its power is told from that by its kernel, which doesn't answer for 10 s.
+LIVENESS = (
+    (socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1),
+    (socket.IPPROTO_TCP, socket.TCP_KEEPIDLE, 4),
+    (socket.IPPROTO_TCP, socket.TCP_KEEPINTVL, 2),
+    (socket.IPPROTO_TCP, socket.TCP_KEEPCNT, 3),
+)
 
 
 class HostSettings(Protocol):
@@ -47,4 +55,5 @@ class HostClient:
             if self._settings.cert_file:
                 context.load_cert_chain(self._settings.cert_file, self._settings.key_file)
         timeout = httpx.Timeout(self._settings.timeout_seconds, connect=5)
-        return httpx.Client(timeout=timeout, trust_env=False, verify=context)
+        transport = httpx.HTTPTransport(verify=context, trust_env=False, socket_options=LIVENESS)
+        return httpx.Client(timeout=timeout, trust_env=False, transport=transport)

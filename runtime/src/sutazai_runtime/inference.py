@@ -15,7 +15,7 @@ import httpx
 from pydantic import BaseModel, ConfigDict, Field
 
 from sutazai_runtime import tracing
-from sutazai_runtime.failures import Refused, Unavailable
+from sutazai_runtime.failures import Refused, TooLong, Unavailable
 from sutazai_runtime.host_client import HostClient
 from sutazai_runtime.memory.passages import Memory
 from sutazai_runtime.model_servers import ModelServers
@@ -29,6 +29,9 @@ Found = TypeVar("Found")
 # PostgreSQL's INT, which agent_data has for tenants; their partitions begin at 1.
 LARGEST_TENANT = 2**31 - 1
 NAME = r"^[A-Za-z0-9._:-]+$"
+# Otherwise Ollama leaves out what doesn't fit into the context, and answers as if it had read it all.
+WHOLE = {"truncate": False}
+TOO_LONG = "exceeds the context length"
 
 
 class TaskRequest(BaseModel):
@@ -122,13 +125,13 @@ class HttpBackend:
         self._client = HostClient(settings, settings.url.startswith("https:"))
 
     def generate(self, request: TaskRequest) -> str:
-        body = {"model": self.model, "prompt": request.prompt, "stream": False}
+        body = {"model": self.model, "prompt": request.prompt, "stream": False, **WHOLE}
         return self._read("/api/generate", body, lambda said: str(said["response"]))
 
     def chat(self, chat: Chat, tell: Callable[[str], None]) -> dict[str, Any]:
         body = chat.model_dump(include={"messages", "options"}) | {"model": chat.model or self.model, "stream": True}
         pieces = []
-        with self._asked("/api/chat", body) as answer:
+        with self._asked("/api/chat", body | WHOLE) as answer:
             for line in answer.iter_lines():
                 try:
                     said = json.loads(line)
@@ -199,6 +202,8 @@ class HttpBackend:
                     return answer
                 text = answer.read().decode(errors="replace")[:200]
                 said = f"the model server says {answer.status_code}: {text}"
+                if TOO_LONG in text:
+                    raise TooLong("the prompt is longer than the model's context: send less")
                 if answer.status_code != 429 and answer.status_code < 500:
                     raise Refused(said)
                 problem = Unavailable(said)

@@ -11,6 +11,7 @@ from pydantic import BaseModel, ConfigDict, Field, field_validator
 
 from sutazai_runtime.agent.handling import Problem, submit
 from sutazai_runtime.agent.openai import MODEL, answered, asked_for, known_model, refusal, whose
+from sutazai_runtime.agent.repeating import identified, occasion_of
 from sutazai_runtime.agent.service import Service
 from sutazai_runtime.agent.settings import AgentSettings
 from sutazai_runtime.embedding import EmbeddingRequest, unpacked
@@ -41,7 +42,7 @@ def add_embeddings(app: FastAPI, settings: AgentSettings, service: Service, read
             wanted = asked_for(EmbeddingBody, await read(request, settings.max_body_bytes))
             known_model(wanted.model)
             task = asked_for(EmbeddingRequest, {**whose(request), "prompt": wanted.input[0], "texts": wanted.input})
-            task = task.model_copy(update={"task_id": id_of(request)})
+            task = identified(task, occasion_of(request.headers, id_of(request)))
             answer = answered(await submit(service, task, settings.chat_seconds), settings.chat_seconds)
             if "vectors" not in answer:
                 raise Problem(HTTPStatus.CONFLICT, "another request had this id first")

@@ -26,6 +26,10 @@ class Problem(Exception):
         return {**named, **self.more}
 
 
+class Busy(Problem):
+    """Nothing is broken: there is too much to do."""
+
+
 # What an answer has for the platform alone: the digest of its request, and whose it is.
 INTERNAL = ("request", "tenant")
 
@@ -72,7 +76,7 @@ async def take(service: Service, request: TaskRequest, awaited: bool = True) -> 
     try:
         await service.submit(task_id, request, awaited)
     except Overloaded as error:
-        raise Problem(HTTPStatus.SERVICE_UNAVAILABLE, f"{error}: ask again", task_id=task_id) from error
+        raise Busy(HTTPStatus.SERVICE_UNAVAILABLE, f"{error}: ask again", task_id=task_id) from error
     except NotTaken as error:
         raise Problem(
             HTTPStatus.SERVICE_UNAVAILABLE,
@@ -93,6 +97,10 @@ async def submit(service: Service, request: TaskRequest, wait_seconds: float) ->
     answer = await service.wait(task_id, wait_seconds) if wait_seconds > 0 else None
     if answer is None and wait_seconds > 0 and not service.keeps_tasks:
         raise Problem(HTTPStatus.GATEWAY_TIMEOUT, f"no answer within {wait_seconds:g} s", task_id=task_id)
+    return outcome_of(task_id, request, answer)
+
+
+def outcome_of(task_id: str, request: TaskRequest, answer: Answer | None) -> Outcome:
     if answer is not None and answer.get("request") not in (None, request.digest()):
         raise Problem(
             HTTPStatus.CONFLICT,

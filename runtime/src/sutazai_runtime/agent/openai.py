@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import time
+import uuid
 from collections.abc import AsyncIterator
 from http import HTTPStatus
 from typing import Any, Literal, TypeVar
@@ -13,10 +14,12 @@ from fastapi.responses import JSONResponse, Response, StreamingResponse
 from pydantic import BaseModel, ConfigDict, Field, ValidationError
 
 from sutazai_runtime.agent.callers import Caller
-from sutazai_runtime.agent.handling import Outcome, Problem, errors_of, submit, take
+from sutazai_runtime.agent.handling import Busy, Outcome, Problem, errors_of, outcome_of, submit, take
+from sutazai_runtime.agent.repeating import LAST_EVENT, Place, Reader, identified, occasion_of
 from sutazai_runtime.agent.service import Answer, Service
 from sutazai_runtime.agent.settings import AgentSettings
 from sutazai_runtime.chat import Chat, ChatRequest, Diverged, Message
+from sutazai_runtime.failures import TooLong
 
 # The worker's own, whose name agents don't know.
 MODEL = "default"
@@ -39,7 +42,8 @@ class Said(BaseModel):
 
     def message(self) -> Message:
         text = self.content if isinstance(self.content, str) else "".join(part.text for part in self.content)
-        return Message(role=self.role, content=text)
+        # OpenAI's newer name, which the models' templates don't know.
+        return Message(role="system" if self.role == "developer" else self.role, content=text)
 
 
 class StreamOptions(BaseModel):
@@ -64,8 +68,10 @@ class ChatBody(BaseModel):
     n: Literal[1] | None = None
     tools: None = None
 
-    def chat(self) -> Chat:
+    def chat(self, occasion: uuid.UUID) -> Chat:
         options = {name: getattr(self, name) for name in OPTIONS if getattr(self, name) is not None}
+        # A worker that begins anew in place of a dead one has to choose the same words.
+        options.setdefault("seed", occasion.int % 2**31)
         if isinstance(self.stop, str):
             options["stop"] = [self.stop]
         if most := self.max_completion_tokens or self.max_tokens:
@@ -73,19 +79,17 @@ class ChatBody(BaseModel):
         return Chat(messages=tuple(said.message() for said in self.messages), options=options, stream=self.stream)
 
 
-class NoModel(Problem):
-    """Clients know it by its code."""
+def error_of(problem: Problem) -> dict[str, Any]:
+    kind = "invalid_request_error" if problem.status < 500 else "server_error"
+    return {"error": {"message": problem.detail, "type": kind, "param": None, "code": problem.more.get("code")}}
 
 
 def refusal(problem: Problem) -> Response:
-    """A client that meets 408, 409, 429 or a status from 500 on asks again by itself, and each time it is a new task."""
-    status = int(problem.status)
-    kind = "invalid_request_error" if status < 500 else "server_error"
-    code = "model_not_found" if isinstance(problem, NoModel) else None
-    error = {"message": problem.detail, "type": kind, "param": None, "code": code}
+    """A client that meets 408, 409, 429 or a status from 500 on asks again by itself, and without a key each time it is a new task."""
+    status = HTTPStatus.TOO_MANY_REQUESTS if isinstance(problem, Busy) else problem.status
     not_taken = problem.status == HTTPStatus.SERVICE_UNAVAILABLE
     headers = {"Retry-After": "1"} if not_taken else {"X-Should-Retry": "false"}
-    return JSONResponse({"error": error}, status, headers)
+    return JSONResponse(error_of(problem), int(status), headers)
 
 
 def asked_for(kind: type[Wanted], body: Any) -> Wanted:
@@ -108,7 +112,8 @@ def whose(request: Request) -> dict[str, Any]:
 
 def known_model(name: str) -> None:
     if name != MODEL:
-        raise NoModel(HTTPStatus.NOT_FOUND, f"there is no model {name!r}: /v1/models has those there are")
+        said = f"there is no model {name!r}: /v1/models has those there are"
+        raise Problem(HTTPStatus.NOT_FOUND, said, code="model_not_found")
 
 
 def answered(outcome: Outcome, seconds: float) -> Answer:
@@ -116,7 +121,11 @@ def answered(outcome: Outcome, seconds: float) -> Answer:
     if outcome.answer is None:
         raise Problem(HTTPStatus.GATEWAY_TIMEOUT, f"there is no answer after {seconds:g} s")
     if outcome.answer["status"] == "failed":
-        raise Problem(HTTPStatus.BAD_GATEWAY, str(outcome.answer.get("reason", "")))
+        reason = str(outcome.answer.get("reason", ""))
+        kind, _, said = reason.partition(": ")
+        if kind == TooLong.__name__:
+            raise Problem(HTTPStatus.BAD_REQUEST, said, code="context_length_exceeded")
+        raise Problem(HTTPStatus.BAD_GATEWAY, reason)
     return outcome.answer
 
 
@@ -132,36 +141,46 @@ def completion(task_id: str, model: str, answer: Answer) -> dict[str, Any]:
     }
 
 
-async def events(service: Service, task_id: str, wanted: ChatBody, seconds: float) -> AsyncIterator[str]:
-    """An answer that can't be finished ends with an error, never as if it were whole."""
+def event(data: dict[str, Any]) -> str:
+    return f"data: {json.dumps(data)}\n\n"
+
+
+async def events(
+    service: Service, task: ChatRequest, wanted: ChatBody, place: Place, seconds: float
+) -> AsyncIterator[str]:
+    """From that place on. An answer that can't be finished ends with an error, never as if it were whole."""
+    task_id, reader = str(task.task_id), Reader(place)
     head = {"id": f"chatcmpl-{task_id}", "object": "chat.completion.chunk", "created": int(time.time())}
     head["model"] = wanted.model
 
     def chunk(delta: dict[str, str], reason: str | None = None) -> str:
+        # Not as the event's own `id:`, which OpenAI's client doesn't give to its caller.
         choice = {"index": 0, "delta": delta, "finish_reason": reason, "logprobs": None}
-        return f"data: {json.dumps({**head, 'choices': [choice]})}\n\n"
+        return event({**head, "event_id": str(reader.place), "choices": [choice]})
 
     yield chunk({"role": "assistant", "content": ""})
-    said_at, problem = time.monotonic(), f"there is no answer after {seconds:g} s"
+    said_at, whole = time.monotonic(), None
     try:
         async for found in service.follow(task_id, seconds):
             if not isinstance(found, str):
-                if found["status"] == "done":
-                    yield chunk({}, found["finish_reason"])
-                    if wanted.stream_options.include_usage:
-                        yield f"data: {json.dumps({**head, 'choices': [], 'usage': found['usage']})}\n\n"
-                    yield "data: [DONE]\n\n"
-                    return
-                problem = str(found.get("reason", ""))
-            elif found:
-                yield chunk({"content": found})
+                whole = found
+            elif text := reader.unread(found):
+                yield chunk({"content": text})
                 said_at = time.monotonic()
             elif time.monotonic() - said_at > COMMENT_SECONDS:
                 yield ": wait\n\n"
                 said_at = time.monotonic()
+        answer = answered(outcome_of(task_id, task, whole), seconds)
+        reader.require_same()
     except Diverged as error:
-        problem = str(error)
-    yield f"data: {json.dumps({'error': {'message': problem, 'type': 'server_error', 'param': None, 'code': None}})}\n\n"
+        yield event(error_of(Problem(HTTPStatus.BAD_GATEWAY, str(error), code="answer_changed")))
+    except Problem as problem:
+        yield event(error_of(problem))
+    else:
+        yield chunk({}, answer["finish_reason"])
+        if wanted.stream_options.include_usage:
+            yield event({**head, "event_id": str(reader.place), "choices": [], "usage": answer["usage"]})
+        yield "data: [DONE]\n\n"
 
 
 def add_openai(app: FastAPI, settings: AgentSettings, service: Service, read: Any, id_of: Any) -> None:
@@ -176,12 +195,19 @@ def add_openai(app: FastAPI, settings: AgentSettings, service: Service, read: An
     async def post_chat(request: Request) -> Response:
         try:
             wanted = asked_for(ChatBody, await read(request, settings.max_body_bytes))
-            chat = wanted.chat()
+            place = Place.of(request.headers)
+            occasion = place.occasion if place else occasion_of(request.headers, id_of(request))
+            chat = wanted.chat(occasion)
             task = asked_for(ChatRequest, {**whose(request), "prompt": chat.messages[-1].content, "chat": chat})
             known_model(wanted.model)
-            task = task.model_copy(update={"task_id": id_of(request)})
+            task = identified(task, occasion)
+            first = Place.first(occasion, task)
+            if place and place.task != first.task:
+                raise Problem(HTTPStatus.BAD_REQUEST, f"{LAST_EVENT} is of another request: send the same one again")
             if wanted.stream:
-                text = events(service, await take(service, task), wanted, settings.chat_seconds)
+                if not (place and service.keeps_tasks):
+                    await take(service, task)
+                text = events(service, task, wanted, place or first, settings.chat_seconds)
                 headers = {"Cache-Control": "no-cache", "X-Accel-Buffering": "no"}
                 return StreamingResponse(text, media_type="text/event-stream", headers=headers)
             outcome = await submit(service, task, settings.chat_seconds)

@@ -23,7 +23,7 @@ from sutazai_runtime.chat import Growing
 from sutazai_runtime.inference import Backend, TaskRequest, answered, failed
 from sutazai_runtime.state import PIECES, State, task_answer, task_pieces
 from sutazai_runtime.tasks.app import CannotPublish
-from sutazai_runtime.tasks.publisher import NotConfirmed, Publisher
+from sutazai_runtime.tasks.publisher import NotConfirmed, Publisher, Rejected
 from sutazai_runtime.tasks.work import IN_ORDER, UNORDERED
 
 T = TypeVar("T")
@@ -49,7 +49,7 @@ class NotTaken(Exception):
 
 
 class Overloaded(NotTaken):
-    """This agent has enough to do."""
+    """This agent has enough to do, or the queue is full."""
 
 
 class Service(Protocol):
@@ -119,7 +119,8 @@ class QueueService:
                 await self._publisher.publish(task, task_id, arguments, channel, self._patience_seconds)
         except (CannotPublish, NotConfirmed) as error:
             log.warning("a task wasn't published: %r", error)
-            raise NotTaken(f"the task couldn't be put into the queue: {error}") from error
+            kind = Overloaded if isinstance(error, Rejected) else NotTaken
+            raise kind(f"the task couldn't be put into the queue: {error}") from error
 
     async def find(self, task_id: str) -> Answer | None:
         return await self._run(self._readers, lambda: self.state().first_of(task_answer(task_id)))

@@ -27,6 +27,10 @@ class NotConfirmed(Exception):
     """The broker may have the task, or not. It may be published again: an id has one answer."""
 
 
+class Rejected(NotConfirmed):
+    """The broker says that it doesn't take it."""
+
+
 @dataclass
 class Sending:
     message: Message
@@ -148,9 +152,7 @@ class Publisher(Line):
             self._settled.append((sending, sending.returned or refusal))
 
     def _refused(self, number: int, multiple: bool) -> None:
-        self._confirmed(
-            number, multiple, NotConfirmed("the broker has refused it: the queue is full, or has no majority")
-        )
+        self._confirmed(number, multiple, Rejected("the broker has refused it: the queue is full, or has no majority"))
 
     def _returned(self, error: ChannelError, _exchange: str, _routing_key: str, message: Message) -> None:
         """There is no queue for it. Its confirmation follows."""
