@@ -290,7 +290,9 @@ components:
     roles:
       neo4j:
         memory_mb: 1024
-        ports: [{held_by: [haproxy], ports: [neo4j_port, neo4j_https_port]}]
+        ports:
+          - {held_by: [haproxy], ports: [neo4j_port, neo4j_https_port]}
+          - {held_by: [java], ports: [6000, 6362, 7000, 7688], where: {neo4j_edition: enterprise}}
         units: [neo4j, sutazai-guard-neo4j, neo4j-backup]
 
   - name: workers

@@ -118,15 +118,23 @@ def rabbitmq_nodes(inventory: Inventory) -> list[Problem]:
 
 
 def graph_database(inventory: Inventory) -> list[Problem]:
-    """The one component that can't have a second host; whoever lists it shall know."""
+    """The one component that can't have a second host without a licence; whoever lists it shall know."""
     hosts, where = inventory.members("neo4j"), inventory.group_where("neo4j")
+    enterprise = [host for host in hosts if host.get("neo4j_edition") == "enterprise"]
+    if without := [host for host in enterprise if host.get("neo4j_licence") == "none"]:
+        what = f"Neo4j's enterprise edition on {_names(without)} needs an agreement with its makers."
+        return [
+            Problem(what, without[0].where("neo4j_licence"), "Set it to commercial or evaluation, as you have one.")
+        ]
+    if len(hosts) == len(enterprise) == 3:
+        return []
     if len(hosts) == 1:
         what = f"Neo4j has one host ({hosts[0].name}): while that is away, so is the graph database."
         remedy = "Its community edition can't have more. Fetch its backups, with which another host takes its place (docs/memory.md)."
         return [Problem(what, where, remedy, (hosts[0].name,), warning=True)]
     if hosts:
-        what = f"{_count(hosts, 'Neo4j host')} ({_names(hosts)}): the community edition has no clusters, so each would have data of its own."
-        return [Problem(what, where, "Give the group 1 host.")]
+        what = f"{_count(hosts, 'Neo4j host')} ({_names(hosts)}): a cluster has three, and the community edition has no clusters."
+        return [Problem(what, where, "Give the group 1 host, or 3 with neo4j_edition: enterprise.")]
     return []
 
 

@@ -1,6 +1,9 @@
 ---
 neo4j_version: 5.26.34
-neo4j_artifact_file: "neo4j-community-{{ neo4j_version }}-unix.tar.gz"
+neo4j_edition: community
+neo4j_licence: none
+neo4j_members: "{{ groups['neo4j'] | default([inventory_hostname]) }}"
+neo4j_artifact_file: "neo4j-{{ neo4j_edition }}-{{ neo4j_version }}-unix.tar.gz"
 neo4j_artifact_url: "https://dist.neo4j.org/{{ neo4j_artifact_file }}"
 neo4j_artifact_sha256: "{{ __neo4j_checksums[neo4j_artifact_file] | default('') }}"
 neo4j_previous_password: ""

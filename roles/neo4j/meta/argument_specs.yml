@@ -1,14 +1,17 @@
 ---
 argument_specs:
   main:
-    short_description: Neo4j, a graph database, on one host
+    short_description: Neo4j, a graph database
     description:
       - >-
         For programs of yours that keep relationships. Clients reach C(bolt+s://neo4j.service.consul:7687), and its HTTP API and browser at
         C(https://neo4j.service.consul:7473), as the user C(neo4j).
       - >-
-        This is the community edition, under the GPL, which knows neither clusters nor backups while it runs. So it has one host; when that dies, its newest
+        The community edition, under the GPL, knows neither clusters nor backups while it runs. So it has one host; when that dies, its newest
         backup is loaded on another one. A backup stops it for as long as the copy takes.
+      - >-
+        With the enterprise edition three hosts are a cluster, at C(neo4j+s://neo4j.service.consul:7687). That is written after Neo4j's manual, and hasn't
+        run with that edition's server.
       - >-
         A HAProxy of its own gives it TLS, and takes renewed certificates without a restart.
     options: &options
@@ -16,10 +19,25 @@ argument_specs:
         description: Version of Neo4j, of the line 5.
         type: str
         default: 5.26.34
+      neo4j_edition:
+        description: Which edition is installed.
+        type: str
+        choices: [community, enterprise]
+        default: community
+      neo4j_licence:
+        description: Which of Neo4j's licence agreements for the enterprise edition you accept.
+        type: str
+        choices: [none, commercial, evaluation]
+        default: none
+      neo4j_members:
+        description: One host, or with the enterprise edition three. They talk to each other on the ports 6000, 7000 and 7688, with their certificates.
+        type: list
+        elements: str
+        default: "{{ groups['neo4j'] | default([inventory_hostname]) }}"
       neo4j_artifact_file:
         description: File name of the release's archive, on a mirror or in a bundle.
         type: str
-        default: "neo4j-community-{{ neo4j_version }}-unix.tar.gz"
+        default: "neo4j-{{ neo4j_edition }}-{{ neo4j_version }}-unix.tar.gz"
       neo4j_artifact_url:
         description: Where it is published.
         type: str
@@ -87,7 +105,7 @@ argument_specs:
         type: int
         default: 300
       neo4j_backup_schedule:
-        description: When backups are taken, as systemd's OnCalendar. It is stopped meanwhile.
+        description: When backups are taken, as systemd's OnCalendar. A single host is stopped meanwhile.
         type: str
         default: "*-*-* 03:30"
       neo4j_backup_keep:

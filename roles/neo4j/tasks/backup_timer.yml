@@ -9,6 +9,6 @@
     backups_user: root # it stops Neo4j and starts it again
     backups_directory: "{{ __neo4j_backup_directory }}"
     backups_writes: ["{{ neo4j_data_directory }}"]
-    backups_arguments: ["{{ neo4j_data_directory }}", "{{ neo4j_version }}"]
+    backups_arguments: ["{{ neo4j_data_directory }}", "{{ neo4j_version }}", "{{ 'online' if __neo4j_clustered else 'stopped' }}"]
     backups_keep: "{{ neo4j_backup_keep }}"
     backups_schedule: "{{ neo4j_backup_schedule }}"

@@ -1,4 +1,20 @@
 ---
+- name: See whether it has data, and whether of a cluster
+  ansible.builtin.stat:
+    path: "{{ neo4j_data_directory }}/data/{{ item }}"
+  loop: [databases/neo4j, cluster-state]
+  register: __neo4j_data
+  when: __neo4j_clustered
+
+- name: Refuse to make a single host a member
+  ansible.builtin.assert:
+    that: __neo4j_data.results | map(attribute='stat.exists') != [true, false]
+    quiet: true
+    fail_msg: >-
+      Neo4j on {{ inventory_hostname }} has data of its own, which the other members wouldn't get. Begin the cluster on three new hosts, and seed it with
+      a backup of this one (docs/memory.md).
+  when: __neo4j_clustered
+
 - name: Add its user
   ansible.builtin.user:
     name: "{{ __neo4j_user }}"
@@ -25,9 +41,9 @@
     artifact_url: "{{ neo4j_artifact_url }}"
     artifact_file: "{{ neo4j_artifact_file }}"
     artifact_sha256: "{{ neo4j_artifact_sha256 }}"
-    artifact_member: "neo4j-community-{{ neo4j_version }}/lib"
+    artifact_member: "neo4j-{{ neo4j_edition }}-{{ neo4j_version }}/lib"
     artifact_destination: "{{ __neo4j_library }}"
 
 - name: Write its settings and its unit
   sutazai.platform.files:
-    files: "{{ __neo4j_files }}"
+    files: "{{ __neo4j_files + (__neo4j_cluster_files if __neo4j_clustered else []) }}"

@@ -14,11 +14,23 @@
     - name: Wait until it answers with its password or another one
       ansible.builtin.uri:
         url_password: "{{ neo4j_password }}"
+        headers: {Access-Mode: READ}
         body: {statements: [{statement: SHOW CURRENT USER}]}
       register: __neo4j_login
       until: __neo4j_login.status in [200, 401]
       retries: "{{ neo4j_wait_seconds | int // 2 }}"
       delay: 2
+
+    - name: Ask whether this member keeps the passwords for all
+      ansible.builtin.uri:
+        url: "http://127.0.0.1:{{ __neo4j_local_http_port }}/db/system/cluster/writable"
+        method: GET
+        body_format: raw
+        url_username: null
+        force_basic_auth: false
+        status_code: [200, 404]
+      register: __neo4j_leads
+      when: __neo4j_clustered
 
     # A new one has the password neo4j, which it only takes to have it changed. After three wrong ones it lets nobody in for 5 seconds.
     - name: Change the password from the one before
@@ -34,7 +46,7 @@
       retries: 3
       delay: 6
       changed_when: __neo4j_changed.status == 200
-      when: __neo4j_login.status == 401
+      when: &to_change __neo4j_login.status == 401 and __neo4j_leads.status | default(200) == 200
 
 - name: Require that it was one of these
   ansible.builtin.assert:
@@ -43,4 +55,4 @@
     fail_msg: >-
       Neo4j on {{ inventory_hostname }} has another password than neo4j_password. Set neo4j_previous_password to the one that it has: the one before a change,
       or, after a restore, that of the day of the backup.
-  when: __neo4j_login.status == 401
+  when: *to_change

@@ -18,3 +18,13 @@
       neo4j_password at least 16 characters; neo4j_heap_mb ({{ neo4j_heap_mb }}) at least 256, neo4j_cache_mb ({{ neo4j_cache_mb }}) at least 16, and both
       together less than the host's memory ({{ ansible_facts['memtotal_mb'] | default('unknown') }}); the ports others than {{ __neo4j_local_port }} and
       {{ __neo4j_local_http_port }}, its own on 127.0.0.1; and neo4j_data_directory ({{ neo4j_data_directory }}) an absolute path without spaces.
+
+- name: Refuse what the edition doesn't allow
+  ansible.builtin.assert:
+    that:
+      - neo4j_edition == 'community' or neo4j_licence != 'none'
+      - not __neo4j_clustered or (neo4j_edition == 'enterprise' and neo4j_members | length == 3)
+    quiet: true
+    fail_msg: >-
+      Neo4j's {{ neo4j_edition }} edition can't run on {{ neo4j_members | join(', ') }}. The community edition has one host. The enterprise edition has one
+      or three, and needs neo4j_licence ({{ neo4j_licence }}): commercial or evaluation, by the agreement that you have with its makers.

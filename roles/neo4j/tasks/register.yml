@@ -16,8 +16,8 @@
     consul_service_port: "{{ neo4j_port }}"
     consul_service_checks:
       - name: It answers
-        http: "http://127.0.0.1:{{ __neo4j_local_http_port }}/"
-        header: {Accept: [application/json]} # to all others it says 404
+        http: "http://127.0.0.1:{{ __neo4j_local_http_port }}/{{ 'db/neo4j/cluster/available' if __neo4j_clustered else '' }}"
+        header: {Accept: ["{{ '*/*' if __neo4j_clustered else 'application/json' }}"]} # to all others it says 404
         interval: 10s
         timeout: 5s
       - name: It can be reached

@@ -1,4 +1,10 @@
 ---
+- name: Refuse to give one member other data than the cluster has
+  ansible.builtin.assert:
+    that: not __neo4j_clustered
+    quiet: true
+    fail_msg: "Nothing was restored: Neo4j on {{ inventory_hostname }} is a member of a cluster, which is seeded as a whole (docs/memory.md)."
+
 - name: Look at the backups
   sutazai.platform.backup_files_info:
     component: neo4j

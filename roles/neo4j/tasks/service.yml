@@ -2,7 +2,7 @@
 - name: Run Neo4j
   sutazai.platform.clustered_service:
     name: neo4j
-    restart_paths: ["{{ __neo4j_library }}", "{{ __neo4j_settings_file }}", "{{ __neo4j_unit }}"]
+    restart_paths: "{{ __neo4j_read_at_start }}"
   register: __neo4j_service
 
 # Until then it only listens on 127.0.0.1.

@@ -7,6 +7,7 @@
       url: "{{ __neo4j_url }}{{ __neo4j_query }}"
       method: POST
       body_format: json
+      headers: {Access-Mode: READ} # also for members that don't lead
       body: {statements: [{statement: RETURN 1}]}
       ca_path: "{{ neo4j_tls_ca_file }}"
       use_proxy: false
@@ -37,3 +38,8 @@
              else "doesn't take neo4j_password" if __neo4j_answer.status == 401
              else 'answers a query with ' ~ (__neo4j_answer.json.errors | default([]) | map(attribute='message') | first | default(__neo4j_answer.status)) }}.
           Its logs say more (journalctl -u neo4j -u {{ __neo4j_guard }}).
+
+- name: Require that it takes part in the cluster
+  ansible.builtin.include_tasks: cluster.yml
+  vars: {__neo4j_asked: ["{{ inventory_hostname }}"]}
+  when: __neo4j_clustered and not ansible_check_mode

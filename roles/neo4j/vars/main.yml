@@ -19,7 +19,35 @@ __neo4j_local_port: 7690
 __neo4j_local_http_port: 7474
 __neo4j_url: "https://{{ __neo4j_host }}:{{ neo4j_https_port }}"
 __neo4j_query: /db/neo4j/tx/commit
-__neo4j_settings: "{{ __neo4j_own_settings | combine(neo4j_settings) }}"
+__neo4j_settings: "{{ __neo4j_own_settings | combine(__neo4j_cluster_settings if __neo4j_clustered else {}, neo4j_settings) }}"
+__neo4j_clustered: "{{ neo4j_members | length > 1 }}"
+__neo4j_others: "{{ neo4j_members | reject('equalto', inventory_hostname) }}"
+__neo4j_certificates: /run/neo4j-certificates
+__neo4j_certificates_script: "{{ __neo4j_configuration }}/cluster-certificates"
+# Members read certificates only when they start.
+__neo4j_read_at_start: >-
+  {{ [__neo4j_library, __neo4j_settings_file, __neo4j_unit] + ([neo4j_tls_cert_file, neo4j_tls_ca_file] if __neo4j_clustered else []) }}
+__neo4j_java_options: >-
+  -XX:+UseG1GC -XX:+ExitOnOutOfMemoryError -XX:-OmitStackTraceInFastThrow -XX:+AlwaysPreTouch -XX:+DisableExplicitGC
+  -Dio.netty.tryReflectionSetAccessible=true
+  --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/java.io=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED
+__neo4j_cluster_settings:
+  server.default_advertised_address: "{{ platform_address }}"
+  # Drivers choose a member by themselves.
+  server.bolt.advertised_address: "{{ __neo4j_host }}:{{ neo4j_port }}"
+  server.cluster.listen_address: "{{ platform_address }}:6000"
+  server.cluster.raft.listen_address: "{{ platform_address }}:7000"
+  server.routing.listen_address: "{{ platform_address }}:7688"
+  dbms.cluster.discovery.version: V2_ONLY
+  dbms.cluster.discovery.v2.endpoints: "{{ neo4j_members | sort | map('extract', hostvars, 'platform_address') | join(':6000,') }}:6000"
+  initial.dbms.default_primaries_count: 3
+  # It says who leads and who votes. Consul asks for it.
+  dbms.security.cluster_status_auth_enabled: false
+  dbms.ssl.policy.cluster.enabled: true
+  dbms.ssl.policy.cluster.base_directory: "{{ __neo4j_certificates }}"
+  dbms.ssl.policy.cluster.client_auth: REQUIRE
+__neo4j_cluster_files:
+  - {path: "{{ __neo4j_certificates_script }}", content: "{{ lookup('sutazai.platform.template', 'cluster-certificates.j2') }}", mode: "0755"}
 __neo4j_own_settings:
   server.directories.data: "{{ neo4j_data_directory }}/data"
   server.directories.transaction.logs.root: "{{ neo4j_data_directory }}/data/transactions"

@@ -289,6 +289,14 @@ CASES = [
         ("There are 2 Neo4j hosts (graph-1, graph-2)", "group neo4j", "Give the group 1 host"),
     ),
     Case(
+        "Neo4j without its licence",
+        both(
+            add("neo4j", graph_1="10.20.0.71"),
+            put(neo4j_password="p1k7Qm2XvT9pLzR4bWc8Nf5H", neo4j_edition="enterprise"),
+        ),
+        ("enterprise edition on graph-1", "neo4j_licence", "commercial or evaluation"),
+    ),
+    Case(
         "a host of Neo4j",
         both(add("neo4j", graph_1="10.20.0.71"), put(neo4j_password="p1k7Qm2XvT9pLzR4bWc8Nf5H")),
         ("Neo4j has one host (graph-1)", "Fetch its backups"),
