@@ -16,14 +16,18 @@ from lab.inventory import Host
 from lab.settings import Settings
 
 REPOSITORY = "sutazai-lab/furnished"
-PACKAGES = ("dnsmasq-base", "python3-cryptography")
+PACKAGES = ("dnsmasq-base", "prometheus-node-exporter", "python3-cryptography")
 INSTALL = """\
 set -eu
 export DEBIAN_FRONTEND=noninteractive
 printf 'Acquire::http::Proxy "%s";\\n' "$PACKAGE_PROXY" > /etc/apt/apt.conf.d/01mirror
 apt-get update -q
 apt-get install -y -q --no-install-recommends $PACKAGES
+systemctl disable prometheus-node-exporter
 apt-get clean
+# Otherwise each host spends seconds on its own index, and on looking for questions that nobody is asked.
+apt-cache gencaches
+rm /etc/apt/apt.conf.d/70debconf
 echo '# Only what is in /usr/local/share/ca-certificates' > /etc/ca-certificates.conf
 update-ca-certificates --fresh
 rm /etc/apt/apt.conf.d/01mirror

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import os
 from pathlib import Path
 
@@ -17,6 +18,8 @@ CHECKOUT = Path(__file__).resolve().parent.parent
 
 if AnsibleCollectionConfig.collection_finder is None:
     _AnsibleCollectionFinder(paths=[str(CHECKOUT / ".ansible" / "collections")])._install()
+
+gc.set_threshold(50_000)  # as the callback warm_workers does
 
 # How long one example takes says more about the machine than about the code.
 settings.register_profile("platform", deadline=None)

@@ -22,6 +22,8 @@ requirements:
   - enabled in C(callbacks_enabled), as this project's C(ansible.cfg) does
 """
 
+import gc
+
 from ansible import constants
 from ansible.plugins import loader
 from ansible.plugins.callback import CallbackBase
@@ -40,6 +42,8 @@ ACTIONS = (
     "validate_argument_spec",
 )
 LOOKUPS = ("ansible.builtin.env", "ansible.builtin.file", "ansible.builtin.template", "ansible.builtin.vars")
+# New objects after which Python looks for garbage, instead of 700. A worker that looks copies the controller's memory, and most end before so many.
+GARBAGE_AFTER = 50_000
 
 
 class CallbackModule(CallbackBase):
@@ -62,3 +66,4 @@ class CallbackModule(CallbackBase):
         loader.become_loader.get("sudo")
         compile_once(constants.DEFAULT_LOCAL_TMP)
         keep_on_hosts()
+        gc.set_threshold(GARBAGE_AFTER)

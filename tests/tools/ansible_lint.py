@@ -6,6 +6,7 @@ if that finds something does each get its own, to name what is wrong where. And 
 
 from __future__ import annotations
 
+import gc
 import subprocess
 import sys
 import tempfile
@@ -41,6 +42,7 @@ def at_once(runner: Runner, worker: Callable[..., Any], files: list[file_utils.L
 
 
 if __name__ == "__main__":
+    gc.set_threshold(50_000)  # it keeps nearly all that it reads
     Runner._map_syntax_check_workers = at_once
     file_utils.kind_from_path = cache(file_utils.kind_from_path)
     sys.exit(main(["ansible-lint", *sys.argv[1:]]))
