@@ -93,6 +93,8 @@
   prepare: |
     apt-get install -y -q --no-install-recommends g++ libminiaudio-dev libstb-dev nlohmann-json3-dev
     install -D /usr/include/miniaudio.h /usr/include/miniaudio/miniaudio.h
+    # A release has a library for each kind of processor. Without one, no vector instructions would be used.
+    export CGO_CFLAGS="-O2 -march=native" CGO_CXXFLAGS="-O2 -march=native"
   groups: [ollama]
 # (Only where the agents' memory is.)
 - name: chroma

@@ -9,7 +9,7 @@
     tokenizer.json: 9ca9acddb6525a194ec8ac7a87f24fbba7232a9a15ffa1af0c1224fcd888e47c
     tokenizer_config.json: 4ec77d44f62efeb38d7e044a1db318f6a939438425312dfa333b8382dbad98df
   quantize: q8_0
-  parameters: {temperature: 0}
+  parameters: {temperature: 0, num_thread: 1} # threads spin while they wait for each other, and all hosts share the cores
 # Finds texts by what they mean: all-MiniLM-L6-v2.
 - name: minilm
   url: https://huggingface.co/sentence-transformers/all-MiniLM-L6-v2/resolve/1110a243fdf4706b3f48f1d95db1a4f5529b4d41
@@ -21,3 +21,4 @@
     tokenizer.json: be50c3628f2bf5bb5e3a7f17b1f74611b2561a3a27eeab05e5aa30f411572037
     tokenizer_config.json: acb92769e8195aabd29b7b2137a9e6d6e25c476a4f15aa4355c233426c61576b
     vocab.txt: 07eced375cec144d27c900241f3e339478dec958f92fddbc551f295c992038a3
+  parameters: {num_thread: 1}
