@@ -27,12 +27,10 @@ provisioner:
       forks: 10
       gathering: smart
       inject_facts_as_vars: false
-      internal_poll_interval: 0.005
       interpreter_python: /usr/bin/python3
       result_format: yaml
-    connection:
-      pipelining: true
     ssh_connection:
+      pipelining: true
       ssh_args: -o ControlMaster=auto -o ControlPersist=60s -o ServerAliveInterval=15 -o KexAlgorithms=curve25519-sha256
   env:
     ANSIBLE_COLLECTIONS_PATH: ${MOLECULE_PROJECT_DIRECTORY}/.ansible/collections
