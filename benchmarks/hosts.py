@@ -21,6 +21,7 @@ class Hosts:
         self.everyone = inventory.load(*self.settings.host_files)
         self.addresses = {host.name: self.settings.address(host.index) for host in self.everyone}
         self.virtual_address = self.settings.address(60)
+        self.authority = self.settings.directory / "state" / "pki" / "ca.crt"
 
     def called(self, *groups: str) -> list[str]:
         """The hosts that are called like one of these groups: manager-1, manager-2, …"""

@@ -73,7 +73,7 @@ class Company:
         self.hosts, self.kills, self.random = hosts, kills, random.Random(kills)
         secrets = yaml.safe_load((hosts.settings.inventory / "group_vars/all/secrets.yml").read_text())
         where = hosts.addresses
-        authority = str(hosts.settings.directory / "state" / "pki" / "ca.crt")
+        authority = str(hosts.authority)
         new = [address for name, address in where.items() if name.startswith("postgresql-")]
         self.databases = Databases(where["old-1"], new, secrets["patroni_application_password"])
         password = secrets["redis_application_password"]
@@ -137,10 +137,12 @@ class Company:
             f"{title}, killed after {', '.join(map(str, killed))} s" if killed else title, time.monotonic() - began
         )
         said = (
-            re.search(rf"[^\"]*{re.escape(stops)}[^\"]*", log.read_text(encoding="utf-8")) if stops and code else None
+            re.search(rf"\[ERROR\]: (?:\w+ failed: )*(.*{re.escape(stops)}.*)", log.read_text(encoding="utf-8"))
+            if stops and code
+            else None
         )
         if said:
-            self.steps[-1]["said"] = said[0]
+            self.steps[-1]["said"] = said[1]
         elif code or stops:
             sys.exit(f"{playbook} ended with {code}, see {log}")
 

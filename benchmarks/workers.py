@@ -57,6 +57,7 @@ TASKS, SECONDS = int(os.environ.get("TASKS", "2000")), float(os.environ.get("SEC
 SCALED_TASKS = int(os.environ.get("SCALED_TASKS", "2000"))
 WORKERS, AGENTS = (1, 2, 4, 8, 16), 100
 MOST = max(WORKERS)
+BAR = 0.9  # of the ideal
 # As the role has it.
 LEAST, POSSIBLE = len(partition_names()), 5 * len(partition_names())
 
@@ -174,13 +175,14 @@ def lines(decisions: Path) -> list[dict[str, Any]]:
 
 
 def page(rows: list[dict[str, Any]], scaled: dict[str, Any], steps: list[dict[str, Any]]) -> str:
+    missed = any(each["share"] < BAR for each in [*rows, scaled])
     text = [
         "# More workers",
         "",
         f"Made by `benchmarks/workers.py`: tasks that take {SECONDS:g} s and no processor, of {AGENTS} agents, in {LEAST} partitions; a broker's node, three "
         f"Redis masters and one process for all partitions on loopback. A worker is a task at a time. {datetime.now(UTC):%Y-%m-%d}, {os.cpu_count()} cores, "
         f"load {os.getloadavg()[1]:.0f} by other programs. No task was begun before its agent's former one had ended.",
-        *(["", BUSY] if os.getloadavg()[1] > (os.cpu_count() or 1) else []),
+        *(["", BUSY] if missed and os.getloadavg()[1] > (os.cpu_count() or 1) else []),
         "",
         "| workers | tasks | time | ideal | share of the ideal |",
         "|---|---|---|---|---|",

@@ -212,7 +212,9 @@ class Ledger(threading.Thread):
 
 def verdict(databases: Databases, side: Server, ledgers: list[Ledger], old_rows: int = 3000) -> dict[str, int]:
     """What a side has, against what clients were promised. They must have stopped."""
-    found = databases.ask(side, "SELECT data->>'key', (data->>'version')::int FROM agent_data")
+    # The agents' history is in the same table.
+    query = "SELECT data->>'key', (data->>'version')::int FROM agent_data WHERE data->'answer' IS NULL"
+    found = databases.ask(side, query)
     times, versions = Counter(key for key, _version in found), dict(found)
     rows = {f"old-{number}": Row(0, 0) for number in range(1, old_rows + 1)}
     for ledger in ledgers:
