@@ -39,8 +39,8 @@ class Client:
 
     def __init__(self, hosts: Hosts, rate: int) -> None:
         self.words = [sys.executable, str(ROOT / "benchmarks" / "platform_client.py")]
-        authority = hosts.settings.directory / "state" / "pki" / "ca.crt"
-        self.options = ["--address", hosts.virtual_address, "--run", secrets.token_hex(4), "--ca-file", str(authority)]
+        authority = str(hosts.authority)
+        self.options = ["--address", hosts.virtual_address, "--run", secrets.token_hex(4), "--ca-file", authority]
         self.rate = rate
 
     def start(self, said: IO[str]) -> subprocess.Popen[str]:
