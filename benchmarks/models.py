@@ -153,12 +153,15 @@ def under_faults(
         task: Any = edge.client.get(f"/tasks/{read.task_id.removeprefix('chatcmpl-')}", cast_to=object)
         return bool(task.get("output") != read.text)
 
-    with ThreadPoolExecutor(CLIENTS) as threads:
+    threads = ThreadPoolExecutor(CLIENTS)
+    try:
         asked = [threads.submit(one, number) for number in range(count)]
         for turn, name in enumerate(faults, 1):
             asked[turn * count // (len(faults) + 1)].result()
             say(f"{name}: {FAULTS[name](lab)}")
-    reads = [each.result() for each in asked]
+        reads = [each.result() for each in asked]
+    finally:
+        threads.shutdown(cancel_futures=True)  # after Ctrl-C
     return {
         "asked": count,
         "killed": list(faults),

@@ -80,8 +80,10 @@ def whole_host(choose: Callable[[Lab], str]) -> Callable[[Lab], str]:
     def kill(lab: Lab) -> str:
         host = choose(lab)
         lab.container("kill", host)
-        time.sleep(lab.down_seconds)
-        lab.container("start", host)
+        try:
+            time.sleep(lab.down_seconds)
+        finally:
+            lab.container("start", host)
         return host
 
     return kill
