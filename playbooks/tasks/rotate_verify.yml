@@ -1,9 +1,16 @@
 ---
-# Everything that this host runs and that shows its certificate, asked whether it is healthy.
+# Everything that this host runs and that shows its certificate has to know it, and be healthy.
 - name: Require a certificate and authorities that agree
   ansible.builtin.include_role:
     name: sutazai.platform.pki
     tasks_from: verify
+
+- name: Restart what reads them only when it starts
+  ansible.builtin.include_role:
+    name: "sutazai.platform.{{ __rotate_reader.role }}"
+    tasks_from: rotate_certificate
+  loop: "{{ groups | sutazai.platform.roles_with('rotate_certificate', inventory_hostname) }}"
+  loop_control: {loop_var: __rotate_reader, label: "{{ __rotate_reader.role }}"}
 
 - name: Require that what shows the certificate is healthy
   ansible.builtin.include_role:

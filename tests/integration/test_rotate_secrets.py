@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import time
 
 import pytest
@@ -17,6 +18,7 @@ GROUPS = {
     "agents": ["agent-1", "agent-2"],
     "flower": ["manager-1"],
     "registry": ["manager-1"],
+    "neo4j": ["agent-1"],
     "mesh": ["agent-2"],
     "fabio": ["fabio-1", "fabio-2"],
     "gateways": ["gateway-1"],
@@ -36,6 +38,7 @@ ENTRIES = {
     "registrar": ["rotate_token"],
     "fabio": ["rotate_token", "register"],
     "envoy": ["rotate_token"],
+    "neo4j": ["rotate_certificate", "register"],
     "consul_service": [],
     **{role: ["register"] for role in ("kong", "envoy_gateway", "haproxy", "registry")},
 }
@@ -55,6 +58,7 @@ TOKENS = {
     "haproxy register": ["gateway-1"],
     "registry register": ["manager-1"],
     "flower register": ["manager-1"],
+    "neo4j register": ["agent-1"],
 }
 # Every agent is older than the authorities.
 SERVICE = """
@@ -158,6 +162,11 @@ def test_all_hosts_trust_an_authority_before_it_signs_and_until_nobody_shows_its
     # Twice: when it is to trust both, and when it is to trust the new one alone.
     assert restarted == 2 * [f"consul restart {host}" for host in HOSTS]
     noted = [line for line in platform.noted() if line not in restarted]
+    reads = "neo4j rotate_certificate agent-1"
+    assert [before for before, line in itertools.pairwise(noted) if line == reads] == [
+        f"pki {entry} agent-1" for entry in ("rotate_trust", "rotate", "rotate_trust")
+    ]
+    noted = [line for line in noted if line != reads]
     size = len(HOSTS)
     parts = [noted[start : start + size] for start in range(0, len(noted), size)]
     assert [sorted(part) for part in parts[::2]] == [sorted(steps[step]) for step in ("begin", "switch", "end")]

@@ -120,6 +120,10 @@ argument_specs:
     short_description: Restart Neo4j
     description: Clients can't reach it for some 15 seconds.
     options: *options
+  rotate_certificate:
+    short_description: Have a member of a cluster read new certificates
+    description: It is restarted while the other two vote. A single host needs no restart.
+    options: *options
   drain:
     short_description: Stop Neo4j
     description: It starts again with the host.

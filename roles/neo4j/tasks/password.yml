@@ -3,7 +3,7 @@
   no_log: true
   module_defaults:
     ansible.builtin.uri:
-      url: "http://127.0.0.1:{{ __neo4j_local_http_port }}/db/system/tx/commit"
+      url: &commit "http://127.0.0.1:{{ __neo4j_local_http_port }}/db/system/tx/commit"
       method: POST
       url_username: neo4j
       force_basic_auth: true
@@ -12,7 +12,7 @@
       use_proxy: false
   block:
     - name: Wait until it answers with its password or another one
-      ansible.builtin.uri:
+      ansible.builtin.uri: &login
         url_password: "{{ neo4j_password }}"
         headers: {Access-Mode: READ}
         body: {statements: [{statement: SHOW CURRENT USER}]}
@@ -56,3 +56,27 @@
       Neo4j on {{ inventory_hostname }} has another password than neo4j_password. Set neo4j_previous_password to the one that it has: the one before a change,
       or, after a restore, that of the day of the backup.
   when: *to_change
+
+# A member gets it from the leader. As long as it has the password that everybody knows, nothing may lead to it.
+- name: Require that it has the password now
+  when: __neo4j_login.status == 401
+  block:
+    - name: Log in with it
+      ansible.builtin.uri:
+        <<: *login
+        url: *commit
+        method: POST
+        url_username: neo4j
+        force_basic_auth: true
+        body_format: json
+        use_proxy: false
+      register: __neo4j_login_now
+      until: __neo4j_login_now.status == 200
+      retries: "{{ neo4j_wait_seconds | int // 6 }}"
+      delay: 6
+      no_log: true
+  rescue:
+    - name: Say that it hasn't
+      ansible.builtin.fail:
+        msg: >-
+          Neo4j on {{ inventory_hostname }} doesn't take neo4j_password. In a cluster only the leader can change it: run this again with all members.
