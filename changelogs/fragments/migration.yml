@@ -6,3 +6,5 @@ minor_changes:
   - >-
     preflight - refuses hosts of the groups ``legacy_postgresql``, ``legacy_pgbouncer``, ``legacy_redis``, ``legacy_rabbitmq``, ``legacy_gateway`` and
     ``legacy_agents``, unless they are in ``preflight_extra_groups``.
+  - >-
+    ``playbooks/migrate/finish.yml`` lets the old platform go no sooner than ``migration_parallel_days`` (14) after phase 3.

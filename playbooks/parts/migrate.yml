@@ -28,6 +28,12 @@
           There is nothing to move: none of {{ __migration_groups.values() | join(', ') }} has a host. Give the old platform's inventory beside this one's:
           -i inventories/production -i inventories/legacy. docs/migration.md says what is in it.
 
+    - name: Refuse a parallel time that is no number of days
+      ansible.builtin.assert:
+        that: __migration_parallel_days | string is match('[0-9]{1,4}$')
+        quiet: true
+        fail_msg: migration_parallel_days is {{ __migration_parallel_days | to_json }}. It has to be a whole number of days, such as 14.
+
     - name: Refuse shares that don't rise to 100
       ansible.builtin.assert:
         that: __migration_shares_rise
@@ -49,6 +55,7 @@
       sutazai.platform.migration_state:
         action: open
         phase: "{{ __migration_phase }}"
+        after_days: "{{ __migration_parallel_days if __migration_phase == 4 else 0 }}"
         back: "{{ __migration_back }}"
         back_to: "{{ migration_back_to | default(omit) }}"
         repeat: "{{ migration_repeat | default(false) }}"
@@ -62,6 +69,14 @@
         - name: Show the plan
           ansible.builtin.debug:
             msg: "{{ __migration.overview }}"
+        # Nothing may keep a switch that has begun from ending.
+        - name: Look at the certificates before the first step of phases 1 and 3
+          ansible.builtin.include_tasks: ../migrate/tasks/certificates.yml
+          when:
+            - __migration_phase in [1, 3] and not __migration_back
+            - __migration_plan | selectattr('phase', 'eq', __migration_phase) | map(attribute='id') | intersect(__begun) | length == 0
+          vars:
+            __begun: "{{ __migration.state.steps | dict2items | rejectattr('value.status', 'eq', 'undone') | map(attribute='key') }}"
         - name: Take one step after the other
           ansible.builtin.include_tasks: ../migrate/tasks/step.yml
           loop: "{{ __migration.due }}"

@@ -188,9 +188,11 @@ evidence:
   type: dict
 """
 
+from contextlib import nullcontext
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
+from ansible_collections.sutazai.platform.plugins.module_utils.migration.patroni import Slots
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_compare import compare
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_copy import (
     copy,
@@ -199,7 +201,12 @@ from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgre
     uncopy,
     unpublish,
 )
-from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_sides import Side, Stopped, ways
+from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_sides import (
+    Side,
+    Stopped,
+    alone,
+    ways,
+)
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_switch import (
     Switch,
     outlook,
@@ -211,7 +218,6 @@ from ansible_collections.sutazai.platform.plugins.module_utils.partitions.sessio
     DatabaseError,
     driver,
 )
-from ansible_collections.sutazai.platform.plugins.module_utils.postgresql.patroni_rest import Rest
 
 LOGIN = {
     "host": {"type": "str", "required": True},
@@ -264,21 +270,6 @@ ARGUMENTS = {
 }
 
 
-def keep_slot(given: dict[str, Any], name: str, yes: bool) -> None:
-    """Patroni takes the slot over on every member, or lets it go. Without Patroni there is nothing to tell."""
-    if not given["patroni"]:
-        return
-    rest = Rest(given["patroni"], given["patroni"]["username"], given["patroni"]["password"])
-    slot = {"type": "logical", "database": given["new"]["database"], "plugin": "pgoutput"} if yes else None
-    errors = []
-    for member in rest.members:
-        _answer, error = rest.ask(member, "/config", "PATCH", {"slots": {name: slot}})
-        if not error:
-            return
-        errors.append(f"{member}: {error}")
-    raise Stopped(f"Patroni can't be told of the slot {name} ({'; '.join(errors)}).")
-
-
 def no_way_back() -> dict[str, Any]:
     raise Stopped("The old server was let go and has changed nothing since, so there is no way back.")
 
@@ -286,15 +277,13 @@ def no_way_back() -> dict[str, Any]:
 def take(given: dict[str, Any]) -> dict[str, Any]:
     old, new = Side("old", given["old"]), Side("new", given["new"])
     forward, back = ways(old, new)
-
-    def keep(name: str, yes: bool) -> None:
-        keep_slot(given, name, yes)
-
+    slots = Slots(given["patroni"], given["new"]["database"])
     if given["state"] == "absent":
         undone = {
             "publish": lambda: unpublish(forward),
             "copy": lambda: uncopy(forward),
-            "switch": lambda: switch(back, forward, given, keep),
+            "rehearse": lambda: Switch(forward, back, given, slots).unrehearse(),
+            "switch": lambda: switch(back, forward, given, slots),
             "retire": no_way_back,
         }
         return undone.get(given["step"], lambda: {"done": True})()
@@ -303,9 +292,9 @@ def take(given: dict[str, Any]) -> dict[str, Any]:
         "publish": lambda: publish(forward, given),
         "copy": lambda: copy(forward, given),
         "compare": lambda: compare((forward, back)),
-        "rehearse": lambda: Switch(forward, back, given, keep).rehearse(),
-        "switch": lambda: switch(forward, back, given, keep),
-        "retire": lambda: retire(back, keep),
+        "rehearse": lambda: Switch(forward, back, given, slots).rehearse(),
+        "switch": lambda: switch(forward, back, given, slots),
+        "retire": lambda: retire(back, slots),
     }
     return taken[given["step"]]()
 
@@ -326,7 +315,9 @@ def main() -> None:
         if module.check_mode and not (reads and given["state"] == "present"):
             seen = look_ahead(given) if given["step"] == "switch" else {}
             module.exit_json(**{**told, **seen, "changed": not reads, "done": False})
-        module.exit_json(**{**told, **take(given)})
+        with nullcontext() if reads else alone(Side("new", given["new"]), given["wait_seconds"]):
+            told |= take(given)
+        module.exit_json(**told)
     except (Stopped, DatabaseError) as failure:
         module.fail_json(msg=str(failure), switched=getattr(failure, "switched", False))
     except driver.Error as error:

@@ -52,6 +52,10 @@ options:
   phase:
     description: The phase that is to be gone through.
     type: int
+  after_days:
+    description: How many days after the end of the phases before it O(phase) may begin.
+    type: int
+    default: 0
   back:
     description: Whether steps are to be undone instead.
     type: bool
@@ -64,7 +68,7 @@ options:
     type: bool
     default: false
   inputs:
-    description: What is moved, a dictionary for each component and without secrets. It must stay as it was when the component's first step was taken.
+    description: What is moved, a dictionary for each component and without secrets. It must stay as it was when the component's first step ended.
     type: dict
     default: {}
   accept_changed_inputs:
@@ -156,7 +160,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.migration import 
 
 
 def now() -> str:
-    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+    return time.strftime(decisions.TIME, time.gmtime())
 
 
 def encoded(text: str) -> str:
@@ -271,6 +275,7 @@ def open_state(store: Store, given: dict[str, Any], steps: list[decisions.Step],
         else:
             todo = decisions.due(store.state, steps, given["phase"], given["repeat"])
             refused = decisions.refusals(store.state, steps, given["phase"], todo)
+            refused = refused or decisions.too_early(store.state, steps, given["phase"], given["after_days"], now())
         differences = decisions.changed_inputs(store.state, steps, given["inputs"])
         if differences and not given["accept_changed_inputs"]:
             refused.append(
@@ -349,6 +354,7 @@ ARGUMENTS = {
         },
     },
     "phase": {"type": "int"},
+    "after_days": {"type": "int", "default": 0},
     "back": {"type": "bool", "default": False},
     "back_to": {"type": "int"},
     "repeat": {"type": "bool", "default": False},

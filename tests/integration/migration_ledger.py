@@ -15,6 +15,7 @@ import threading
 import time
 from collections import Counter
 from dataclasses import dataclass, field
+from itertools import islice
 from pathlib import Path
 
 import psycopg
@@ -140,6 +141,7 @@ class Ledger(threading.Thread):
     databases: Databases
     writer: str
     pooler_port: int = 0
+    pause_seconds: float = 0.01
     rows: dict[str, Row] = field(default_factory=dict)
     acknowledged: int = 0
     unanswered: int = 0
@@ -171,14 +173,15 @@ class Ledger(threading.Thread):
             self.acknowledged += 1
             # With all that it had to repeat.
             self.seconds.append(time.monotonic() - last)
-            time.sleep(0.01)
+            time.sleep(self.pause_seconds)
             last = time.monotonic()
         if session:
             session.close()
 
     def change(self, session: psycopg.Connection) -> None:
         """A new row, a new version of one, or its end. A version only grows, and moves its row to another tenant."""
-        mine = [key for key, row in self.rows.items() if row.acknowledged >= 0 and not row.deleting][-50:]
+        there = (key for key, row in reversed(self.rows.items()) if row.acknowledged >= 0 and not row.deleting)
+        mine = list(islice(there, 50))
         kind, tenant = self.chosen.random(), self.chosen.randint(1, 1999)
         if not mine or kind < 0.5:
             key = f"{self.writer}-{len(self.rows)}"

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import sys
-import time
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -15,6 +14,7 @@ from tests.integration import consul_server
 from tests.integration.migration_ledger import GOOD, PGBOUNCER, Databases, Ledger, Pooler, verdict
 from tests.integration.modules import run_ansible, run_module
 from tests.integration.postgresql_server import installed
+from tests.integration.redis_servers import certificates
 from tests.integration.waiting import eventually
 
 pytestmark = [
@@ -29,6 +29,7 @@ class Move:
 
     def __init__(self, directory: Path, consul: str, databases: Databases) -> None:
         self.directory, self.databases = directory, databases
+        certificates(directory)  # for two days
         here = {
             "ansible_connection": "local",
             "ansible_python_interpreter": sys.executable,
@@ -43,6 +44,7 @@ class Move:
                     "platform_consul_management_token": TOKEN,
                     "platform_postgresql_port": databases.new.port,
                     "platform_tls_ca_file": "",
+                    "platform_tls_cert_file": str(directory / "host.crt"),
                     "patroni_superuser_password": "unused-here",
                     "migration_consul_url": consul,
                 }
@@ -53,6 +55,7 @@ class Move:
             "migration_postgresql_port": databases.old.port,
             "migration_postgresql_database": "postgres",
             "migration_postgresql_password": "unused-there",
+            "migration_parallel_days": 1,
         }
         groups = {"legacy_postgresql": {"hosts": {"old-1": old}}}
         self.pooler = Pooler(databases) if PGBOUNCER else None
@@ -141,6 +144,9 @@ def test_a_company_moves_over_and_back_while_clients_write(move: Move) -> None:
     for client in clients:
         client.start()
     try:
+        code, said = move.run("phase1_prepare", "--check", migration_parallel_days="14")
+        assert code != 0
+        assert f"end within migration_parallel_days (14): {move.directory}/host.crt on new-1" in said
         code, said = move.run("phase1_prepare", "--check")
         assert code == 0, said[-4000:]
         assert "4 tables with 0 MiB can be moved" in said
@@ -149,7 +155,9 @@ def test_a_company_moves_over_and_back_while_clients_write(move: Move) -> None:
             code, said = move.run(playbook)
             assert code == 0, said[-4000:]
         promised = [client.acknowledged for client in clients]
-        time.sleep(0.5)  # some are written on the new side
+        code, said = move.run("finish")
+        assert code != 0
+        assert "The old platform stays for 1 days after phase 3" in said
         code, said = move.run("rollback", migration_back_to=0)
         assert code == 0, said[-4000:]
     finally:
@@ -164,9 +172,10 @@ def test_a_company_moves_over_and_back_while_clients_write(move: Move) -> None:
             side, f"{left} + (SELECT count(*) FROM pg_namespace WHERE nspname = 'sutazai_migration')"
         ) == [(0,)]
     trail = [json.loads(line) for line in (move.directory / "migration-trail.jsonl").read_text().splitlines()]
-    assert [(line["event"], line["step"]) for line in trail if "step" in line][-8:] == [
+    assert [(line["event"], line["step"]) for line in trail if "step" in line][-11:] == [
         ("begun", "postgresql.switch"),
         ("finished", "postgresql.switch"),
+        *((event, "postgresql.confirm") for event in ("begun", "finished", "undone")),
         *(("undone", f"postgresql.{step}") for step in ("switch", "rehearse", "compare", "copy", "publish", "examine")),
     ]
     # The proof that the ledger would notice.

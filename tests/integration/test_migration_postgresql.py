@@ -8,13 +8,19 @@ from typing import Any
 
 import psycopg
 import pytest
-from ansible_collections.sutazai.platform.plugins.module_utils.migration import postgresql_switch
-from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_sides import Side, Stopped, conninfo
+from ansible_collections.sutazai.platform.plugins.module_utils.migration import postgresql_compare, postgresql_switch
+from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_sides import (
+    Side,
+    Stopped,
+    alone,
+    conninfo,
+)
 from ansible_collections.sutazai.platform.plugins.module_utils.partitions.session import driver
 from ansible_collections.sutazai.platform.plugins.modules import migration_postgresql
 
 from tests.integration.migration_ledger import GOOD, PGBOUNCER, Databases, Ledger, Pooler, verdict
 from tests.integration.module_process import ModuleProcess
+from tests.integration.modules import run_module
 from tests.integration.postgresql_server import connect, installed
 from tests.integration.waiting import eventually
 
@@ -121,6 +127,38 @@ def test_a_row_that_differs_is_found(steps: Steps) -> None:
         steps("compare")
     steps.databases.ask(new, change.format(before))
     assert steps("compare")["evidence"]["public.members"]["rows"] == 100
+
+
+@pytest.mark.parametrize(("rows_at_a_look", "portions"), [(1000, 1), (50, 2)])
+def test_a_table_is_not_read_again_for_each_row_that_differs(
+    steps: Steps, monkeypatch: pytest.MonkeyPatch, rows_at_a_look: int, portions: int
+) -> None:
+    settle, looked = postgresql_compare.Comparison.settle, []
+    monkeypatch.setattr(postgresql_compare.Comparison, "settle", lambda *given: looked.append(given) or settle(*given))
+    monkeypatch.setattr(postgresql_compare, "ROWS_AT_A_LOOK", rows_at_a_look)
+    turn = "SET session_replication_role = replica; UPDATE members SET name = reverse(name)"
+    steps.databases.ask(steps.databases.new, turn)
+    with pytest.raises(Stopped, match=r"public.members: 100 rows differ"):
+        steps("compare")
+    steps.databases.ask(steps.databases.new, turn)
+    assert len(looked) == portions
+
+
+def test_no_step_begins_while_one_of_a_killed_run_goes_on(steps: Steps) -> None:
+    given = steps.given("rehearse", wait_seconds=0)
+    with alone(Side("new", given["new"]), 0):
+        assert "earlier run still works" in run_module("migration_postgresql", given)["msg"]
+
+
+def test_the_way_back_removes_what_a_killed_rehearsal_has_left(steps: Steps, monkeypatch: pytest.MonkeyPatch) -> None:
+    databases, left = steps.databases, "SELECT count(*) FROM pg_replication_slots"
+    with monkeypatch.context() as killed:
+        killed.setattr(postgresql_switch.Switch, "drop", lambda *_given: None)
+        steps("rehearse")
+    assert databases.ask(databases.new, left) == [(1,)]
+    steps("rehearse", "absent")
+    assert databases.ask(databases.new, left) == [(0,)]
+    assert databases.ask(databases.old, "SELECT count(*) FROM pg_subscription") == [(0,)]
 
 
 def test_what_a_switch_would_meet_is_told_before(steps: Steps) -> None:

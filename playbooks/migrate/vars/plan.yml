@@ -20,12 +20,31 @@ __migration_steps:
   - {id: postgresql.switch, phase: 3, says: "Let the new database take the writes, and the old one follow it"}
   - {id: redis.switch, phase: 3, says: "Let the cluster take the writes, and the old Redis server follow it"}
   - {id: traffic.name, phase: 3, says: Let the name that clients call lead to the new load balancers}
+  - {id: postgresql.confirm, phase: 3, says: Compare every row with what the old database has of it}
   - {id: postgresql.retire, phase: 4, says: "Let the old database go. There is no way back from here"}
   - {id: redis.end, phase: 4, says: Let the old Redis server go}
   - {id: rabbitmq.end, phase: 4, says: Let the old broker go}
   - {id: traffic.end, phase: 4, says: Give the old gateway its address back}
 __migration_groups: {postgresql: legacy_postgresql, redis: redis_copier, rabbitmq: legacy_rabbitmq, traffic: legacy_gateway}
 __migration_copier: "{{ groups['redis_copier'] | first }}"
+
+# It may be set in either inventory.
+__migration_parallel_days: >-
+  {{ __migration_groups.values() | select('in', groups) | map('extract', groups) | flatten | map('extract', hostvars)
+     | selectattr('migration_parallel_days', 'defined') | map(attribute='migration_parallel_days') | first | default(migration_parallel_days) | default(14) }}
+__migration_certificates: >-
+  {%- set found = [] -%}
+  {%- for component, group in {'postgresql': 'postgresql', 'redis': 'redis', 'rabbitmq': 'rabbitmq', 'traffic': 'load_balancers'}.items()
+      if groups[__migration_groups[component]] | default([]) -%}
+  {%- for name in groups[group] -%}
+  {%- set own = hostvars[name].platform_tls_cert_file | default('/etc/sutazai/pki/host.crt') -%}
+  {%- set _ = found.append({'host': name, 'file': hostvars[name].haproxy_tls_cert_file | default(own) if component == 'traffic' else own}) -%}
+  {%- endfor -%}
+  {%- endfor -%}
+  {%- if groups['legacy_gateway'] | default([]) and __migration_traffic.cert_file -%}
+  {%- set _ = found.append({'host': groups['legacy_gateway'] | first, 'file': __migration_traffic.cert_file}) -%}
+  {%- endif -%}
+  {{ found | unique }}
 
 # What is moved, without secrets. It has to stay as it is from a component's first step to its last.
 __migration_inputs:

@@ -7,7 +7,7 @@ there yet, and is looked at again when it must be. What differs then, though nob
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_copy import published
@@ -22,8 +22,10 @@ from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgre
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_tables import Table, read_tables
 from ansible_collections.sutazai.platform.plugins.module_utils.partitions.ranges import quote
 
-ROWS_IN_A_GROUP = 4000
-MOST_GROUPS = 4096
+#: A power of two, so that a key's group follows from its hash.
+GROUPS = 1 << 14
+#: Each look reads the whole table, so it is at as many groups as have so many rows.
+ROWS_AT_A_LOOK = 200_000
 #: So often is a row looked at that somebody keeps changing.
 LOOKS = 5
 
@@ -32,12 +34,18 @@ Found = dict[Any, tuple[int, int]]
 NOTHING = (0, 0)
 
 
-def groups_for(rows: float) -> int:
-    """A power of two, so that a key's group follows from its hash."""
-    groups = 1
-    while groups * ROWS_IN_A_GROUP < rows and groups < MOST_GROUPS:
-        groups *= 2
-    return groups
+def portions(here: Found, there: Found) -> Iterator[list[int]]:
+    """The groups that differ, as many together as one look takes."""
+    portion: list[int] = []
+    rows = 0
+    for group in sorted(differing(here, there)):
+        portion.append(group)
+        rows += max(here.get(group, NOTHING)[0], there.get(group, NOTHING)[0])
+        if rows >= ROWS_AT_A_LOOK:
+            yield portion
+            portion, rows = [], 0
+    if portion:
+        yield portion
 
 
 def differing(here: Found, there: Found) -> set[Any]:
@@ -68,29 +76,32 @@ class Comparison:
         ]
         key = [quote(name) for name in table.primary if name in other.columns] or columns
         self.row, self.key = f"ROW({', '.join(columns)})::text", f"ROW({', '.join(key)})::text"
-        (rows,) = source.rows(
-            "SELECT COALESCE(sum(greatest(reltuples, 0)), 0)::float8 FROM pg_class "
-            "WHERE oid = %s::regclass OR oid IN (SELECT relid FROM pg_partition_tree(%s::regclass))",
-            (table.sql, table.sql),
-        )[0]
-        self.groups = groups_for(rows)
+        self.group = f"hashtext({self.key}) & {GROUPS - 1}"
 
-    def groups_on(self, session: Session) -> Found:
-        return self._read(session, f"hashtext({self.key})::int8 & {self.groups - 1}", "")
+    def groups(self) -> tuple[Found, Found]:
+        """Both sides as they were at nearly the same moment, however long it takes to read them."""
+        both = (self.source, self.target)
+        for session in both:
+            session.run("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1")
+        found = []
+        for session in both:
+            found.append(self._read(session, self.group, ""))
+            session.run("COMMIT")
+        return found[0], found[1]
 
-    def rows_on(self, session: Session, group: int) -> Found:
-        return self._read(session, self.key, f"WHERE hashtext({self.key})::int8 & {self.groups - 1} = {int(group)}")
+    def rows_on(self, session: Session, groups: Sequence[int]) -> Found:
+        return self._read(session, self.key, f"WHERE {self.group} IN ({', '.join(map(str, groups))})")
 
     def _read(self, session: Session, by: str, where: str) -> Found:
         query = f"SELECT {by}, count(*), sum(hashtextextended({self.row}, 0)::numeric)::text FROM {self.table.sql} {where} GROUP BY 1"
         return {key: (count, int(total)) for key, count, total in session.rows(query)}
 
     def run(self) -> dict[str, Any]:
-        first = self.groups_on(self.source)
+        first, copied = self.groups()
         wrong: list[str] = []
         unsettled = 0
-        for group in sorted(differing(first, self.groups_on(self.target))):
-            found, moving = self.settle(group)
+        for groups in portions(first, copied):
+            found, moving = self.settle(groups)
             wrong += found
             unsettled += len(moving)
         return {
@@ -101,15 +112,15 @@ class Comparison:
             "changing": unsettled,
         }
 
-    def settle(self, group: int) -> tuple[set[Any], set[Any]]:
+    def settle(self, groups: Sequence[int]) -> tuple[set[Any], set[Any]]:
         """Keys that are different, and those that somebody kept changing. A row may come and go between two looks, so only the second counts."""
         wrong: set[Any] = set()
         suspects: Found = {}
         keys: set[Any] | None = None
         for _look in range(LOOKS):
-            before = self.rows_on(self.source, group)
+            before = self.rows_on(self.source, groups)
             require(self.source, self.way, 30)
-            copy, after = self.rows_on(self.target, group), self.rows_on(self.source, group)
+            copy, after = self.rows_on(self.target, groups), self.rows_on(self.source, groups)
             found, moving = judged(before, copy, after, differing(before, copy) if keys is None else keys)
             wrong |= {key for key, value in found.items() if suspects.get(key) == value}
             suspects = found

@@ -126,6 +126,21 @@ def sessions(*sides: Side) -> Iterator[list[Session]]:
             session.close()
 
 
+@contextmanager
+def alone(side: Side, seconds: float) -> Iterator[None]:
+    """A step goes on at its host when the playbook is killed, so the next run waits for its end."""
+    until = time.monotonic() + seconds
+    with sessions(side) as (session,):
+        # Asked again and again: an index that is being made would wait for a statement that waits.
+        while not session.rows("SELECT pg_try_advisory_lock(hashtext(%s))", (APPLICATION,))[0][0]:
+            if time.monotonic() >= until:
+                raise Stopped(
+                    f"A step of an earlier run still works at {side} after {seconds} s. Run this again later."
+                )
+            time.sleep(0.2)
+        yield
+
+
 def carefully(session: Session, says: str, statements: Iterable[str], table: str = "", outside: bool = False) -> None:
     """Statements that need a lock on tables in use: tried again and again, so that nobody waits long behind them."""
     lock = f"a lock on {table or 'the tables'}"

@@ -6,9 +6,10 @@ from __future__ import annotations
 import contextlib
 import secrets
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from typing import Any
 
+from ansible_collections.sutazai.platform.plugins.module_utils.migration.patroni import Slots
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.pgbouncer import Poolers
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_copy import (
     clean,
@@ -39,8 +40,6 @@ from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgre
 from ansible_collections.sutazai.platform.plugins.module_utils.partitions.ranges import literal, quote
 from ansible_collections.sutazai.platform.plugins.module_utils.partitions.session import DatabaseError, code_of, driver
 
-#: Told of a slot on the new side that it must stay across failovers (True), or may go (False).
-Keeper = Callable[[str, bool], None]
 TRIES = 5
 EXISTS = "42710"
 
@@ -48,8 +47,8 @@ EXISTS = "42710"
 class Switch:
     """From `now`, the way that is in use, to `then`, the one in the other direction."""
 
-    def __init__(self, now: Way, then: Way, given: dict[str, Any], keep: Keeper) -> None:
-        self.now, self.then, self.given, self.keep = now, then, given, keep
+    def __init__(self, now: Way, then: Way, given: dict[str, Any], slots: Slots) -> None:
+        self.now, self.then, self.given, self.slots = now, then, given, slots
         self.pause_ms = 0
         self.opened = "-infinity"  # sessions of the new side that began before see it closed
         self.poolers = Poolers(given["poolers"])
@@ -95,6 +94,8 @@ class Switch:
     def change_over(self, source: Session, target: Session) -> None:
         try:
             self.prepare(source, target)
+            self.create_lasting_slot(target)
+            require(source, self.now, self.given["wait_seconds"])
             began = time.monotonic()
             with self.poolers.held(self.given["pause_seconds"]):
                 self.turn_for_sure(source, target)
@@ -118,6 +119,7 @@ class Switch:
                 raise Stopped(f"{self.now.subscriber} takes the writes already.")
             try:
                 self.prepare(source, target)
+                self.create_slot(target)
             finally:
                 self.drop(self.then)
         return {
@@ -126,6 +128,14 @@ class Switch:
                 f"The {self.then.subscriber.name} server will be able to follow the {self.then.publisher.name} one."
             ],
         }
+
+    def unrehearse(self) -> dict[str, Any]:
+        """Removes what a killed rehearsal has left."""
+        with sessions(self.now.publisher) as (source,):
+            if is_closed(source):
+                raise Stopped(f"{self.now.subscriber} takes the writes. Undo the switch first.")
+        self.drop(self.then)
+        return {"done": True}
 
     def turn_for_sure(self, source: Session, target: Session) -> None:
         try:
@@ -155,8 +165,22 @@ class Switch:
         require(source, self.now, self.given["wait_seconds"])
         there, here = read_tables(target), read_tables(source)
         publication(target, self.then, [there[name] for name in names], here)
-        if self.then.publisher.name == "new":
-            self.keep(self.then.name, True)
+        self.pairs = sequence_pairs(source, target)
+        if not subscription(source, self.then):
+            source.run(
+                f"CREATE SUBSCRIPTION {self.then.name} CONNECTION {literal(self.reach(target))} PUBLICATION {self.then.name} "
+                f"WITH (enabled = false, create_slot = false, copy_data = false, slot_name = '{self.then.name}', synchronous_commit = 'on')"
+            )
+
+    def create_lasting_slot(self, target: Session) -> None:
+        if self.then.publisher.name == "old":
+            self.create_slot(target)
+            return
+        self.slots.keep(self.then.name)
+        self.create_slot(target)
+        self.slots.wait_for_standbys(target)
+
+    def create_slot(self, target: Session) -> None:
         if not slot(target, self.then):
             target.run("SET statement_timeout = '60s'")
             try:
@@ -168,12 +192,6 @@ class Switch:
                     ) from error
             finally:
                 target.run("RESET statement_timeout")
-        self.pairs = sequence_pairs(source, target)
-        if not subscription(source, self.then):
-            source.run(
-                f"CREATE SUBSCRIPTION {self.then.name} CONNECTION {literal(self.reach(target))} PUBLICATION {self.then.name} "
-                f"WITH (enabled = false, create_slot = false, copy_data = false, slot_name = '{self.then.name}', synchronous_commit = 'on')"
-            )
 
     def reach(self, target: Session) -> str:
         """The old server gets a login of its own on the new side, which can do nothing but follow."""
@@ -291,7 +309,7 @@ class Switch:
         with sessions(way.publisher, way.subscriber) as (publisher, subscriber):
             drop_subscription(subscriber, way)
             if way.publisher.name == "new":
-                self.keep(way.name, False)
+                self.slots.let_go(way.name)
                 publisher.run(f"DROP PUBLICATION IF EXISTS {way.name}")
             drop_slot(publisher, way)
 
@@ -361,7 +379,7 @@ SELECT COALESCE(extract(epoch FROM clock_timestamp() - min(xact_start)), 0)::int
 WHERE datname = current_database() AND backend_type = 'client backend' AND application_name <> '{APPLICATION}'"""
 
 
-def retire(now: Way, keep: Keeper) -> dict[str, Any]:
+def retire(now: Way, slots: Slots) -> dict[str, Any]:
     """Ends the way back. The old server keeps refusing writes; it may be gone already."""
     with sessions(now.publisher) as (new,):
         if is_closed(new):
@@ -377,18 +395,18 @@ def retire(now: Way, keep: Keeper) -> dict[str, Any]:
                 "SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots WHERE slot_name = %s AND active",
                 (now.name,),
             )
-        keep(now.name, False)
+        slots.let_go(now.name)
         drop_slot(new, now)
         new.run(f"DROP PUBLICATION IF EXISTS {now.name}")
         clean(new)
     return {"changed": True, "done": True, "says": [*says, "There is no way back any more."]}
 
 
-def switch(now: Way, then: Way, given: dict[str, Any], keep: Keeper) -> dict[str, Any]:
+def switch(now: Way, then: Way, given: dict[str, Any], slots: Slots) -> dict[str, Any]:
     """Which sides are closed says how far it is. What is done already isn't done again."""
     with sessions(now.publisher, now.subscriber) as (source, target):
         over = bool(is_closed(source)) and not is_closed(target) and not subscription(target, now)
         over = over and bool(subscription(source, then).get("enabled"))
     if over:
         return {"changed": False, "done": True, "says": [f"The {now.subscriber.name} server takes the writes already."]}
-    return Switch(now, then, given, keep).run()
+    return Switch(now, then, given, slots).run()

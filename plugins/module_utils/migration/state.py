@@ -8,10 +8,12 @@ import json
 from collections.abc import Iterable, Mapping, Sequence
 from copy import deepcopy
 from dataclasses import dataclass
+from datetime import datetime, timedelta
 from typing import Any
 
 #: A step that was begun may have been taken in part, so its servers are asked; one that was undone counts as never begun.
 BEGUN, FINISHED, UNDONE = "begun", "finished", "undone"
+TIME = "%Y-%m-%dT%H:%M:%SZ"
 
 
 @dataclass(frozen=True)
@@ -83,9 +85,26 @@ def refusals(state: Mapping[str, Any], steps: Sequence[Step], phase: int, todo: 
     return found
 
 
+def too_early(state: Mapping[str, Any], steps: Sequence[Step], phase: int, days: int, now: str) -> list[str]:
+    """Why a phase has to wait that comes so many days after those before it. One that has begun may go on."""
+    ends = [state["steps"][step.id]["at"] for step in steps if step.phase < phase and status(state, step) == FINISHED]
+    if not days or not ends or any(touched(state, step) for step in steps if step.phase == phase):
+        return []
+    earliest = (datetime.strptime(max(ends), TIME) + timedelta(days=days)).strftime(TIME)
+    if now >= earliest:
+        return []
+    return [
+        f"The old platform stays for {days} days after phase {phase - 1}, until {earliest}, because there is no way back without it. "
+        "Run this then, or set migration_parallel_days to fewer."
+    ]
+
+
 def changed_inputs(state: Mapping[str, Any], steps: Sequence[Step], inputs: Mapping[str, Any]) -> list[str]:
-    """What is otherwise than when the first step of a component was taken, one sentence for each value."""
-    begun = {step.component for step in steps if touched(state, step)}
+    """What is otherwise than when the first step of a component was finished, one sentence for each value.
+
+    That step only looks, and what it refuses is often put right by other inputs.
+    """
+    begun = {step.component for step in steps if status(state, step) == FINISHED}
     found = []
     for component in sorted(begun & set(state["inputs"]) & set(inputs)):
         was, now = state["inputs"][component], inputs[component]

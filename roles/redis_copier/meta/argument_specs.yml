@@ -97,7 +97,7 @@ argument_specs:
         type: float
         default: 2
       redis_copier_patience_seconds: &patience
-        description: How long it may copy before, while everybody writes.
+        description: How long it may copy before a comparison or the switch, while everybody writes.
         type: int
         default: 3600
       redis_copier_wait_seconds: &wait
@@ -119,7 +119,7 @@ argument_specs:
   compare:
     short_description: Compare both sides by type, value and expiry
     description: Fails if keys differ, and names them. Sets C(redis_copier_result). Changes nothing.
-    options: {redis_copier_share_percent: *share}
+    options: {redis_copier_share_percent: *share, redis_copier_patience_seconds: *patience}
   switch:
     short_description: Let clients write to the other side
     description:

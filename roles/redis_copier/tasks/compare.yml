@@ -1,8 +1,20 @@
 ---
+- name: Wait until a copier that runs has gone through all keys
+  ansible.builtin.command:
+    argv: "{{ __redis_copier_ask + ['status'] }}"
+  register: __redis_copier_status
+  until: __redis_copier_status.rc != 0 or (__redis_copier_status.stdout | from_json).comparisons_total > 0
+  retries: "{{ redis_copier_patience_seconds | int // 5 }}"
+  delay: 5
+  check_mode: false
+  changed_when: false # it only asks
+  failed_when: __redis_copier_status.rc | default(1) not in [0, 2]
+
 - name: Compare both sides
   ansible.builtin.command:
     argv: "{{ __redis_copier_ask + ['compare', '--share', (redis_copier_share_percent | float / 100) | string] }}"
   register: __redis_copier_comparison
+  check_mode: false
   changed_when: false # it only asks
   failed_when: __redis_copier_comparison.rc | default(1) not in [0, 2]
 

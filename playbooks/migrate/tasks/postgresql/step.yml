@@ -20,7 +20,7 @@
   block:
     - name: Take or undo {{ migration_step.id }}
       sutazai.platform.migration_postgresql:
-        step: "{{ migration_step.name }}"
+        step: "{{ 'compare' if migration_step.name == 'confirm' else migration_step.name }}"
         state: "{{ 'absent' if __migration_back else 'present' }}"
         old: "{{ __migration_postgresql_old }}"
         new: "{{ __migration_postgresql_new }}"

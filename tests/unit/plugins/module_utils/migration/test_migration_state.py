@@ -35,6 +35,15 @@ def test_finished_steps_are_skipped_and_begun_ones_are_not() -> None:
     assert ids(decisions.due(found, PLAN, 1, repeat=True)) == ["postgresql.copy", "redis.copy"]
 
 
+def test_a_phase_waits_for_its_days_unless_it_has_begun() -> None:
+    ended = state(postgresql_compare="finished")
+    (said,) = decisions.too_early(ended, PLAN, 3, 14, "2026-01-16T03:04:04Z")
+    assert "until 2026-01-16T03:04:05Z" in said
+    assert not decisions.too_early(ended, PLAN, 3, 14, "2026-01-16T03:04:05Z")
+    begun = state(postgresql_compare="finished", postgresql_switch="begun")
+    assert not decisions.too_early(begun, PLAN, 3, 14, "2026-01-03T00:00:00Z")
+
+
 def test_a_phase_needs_the_ones_before_it() -> None:
     todo = decisions.due(state(postgresql_copy="finished"), PLAN, 3)
     (said,) = decisions.refusals(state(postgresql_copy="finished"), PLAN, 3, todo)
@@ -67,8 +76,9 @@ def test_the_way_back_begins_with_the_last_step(back_to: int | None, undone: lis
     assert ids(decisions.due_back(found, PLAN, back_to)) == undone
 
 
-def test_other_inputs_are_named_once_a_component_has_begun() -> None:
-    found = {**state(postgresql_copy="begun"), "inputs": {"postgresql": {"database": "old"}, "redis": {"port": 1}}}
+def test_other_inputs_are_named_once_a_step_of_the_component_has_ended() -> None:
+    steps = state(postgresql_copy="finished", redis_copy="begun")
+    found = {**steps, "inputs": {"postgresql": {"database": "old"}, "redis": {"port": 1}}}
     assert decisions.changed_inputs(found, PLAN, {"postgresql": {"database": "other"}, "redis": {"port": 2}}) == [
         'postgresql: database was "old" and is "other".'
     ]

@@ -1,0 +1,29 @@
+---
+# Of all servers that the two platforms reach each other at.
+- name: Read the certificates that the parallel time needs
+  ansible.builtin.slurp:
+    src: "{{ item.file }}"
+  delegate_to: "{{ item.host }}"
+  loop: "{{ __migration_certificates }}"
+  loop_control: {label: "{{ item.host }}"}
+  register: __migration_read
+  no_log: true # the old gateway's may have its key in it
+
+- name: Refuse certificates that end within it
+  ansible.builtin.assert:
+    that: __ending | length == 0
+    quiet: true
+    fail_msg: >-
+      These certificates end within migration_parallel_days ({{ __migration_parallel_days }}): {{ __ending | join(', ') }}. Renew them first, those of the
+      new platform with rotate_secrets.yml.
+  vars:
+    __ending: >-
+      {%- set found = [] -%}
+      {%- for read in __migration_read.results -%}
+      {%- set pem = read.content | b64decode | community.crypto.split_pem | select('search', 'BEGIN CERTIFICATE') | first -%}
+      {%- set ends = (pem | community.crypto.x509_certificate_info).not_after | to_datetime('%Y%m%d%H%M%SZ') -%}
+      {%- if (ends - now(utc=true).replace(tzinfo=none)).days < __migration_parallel_days | int -%}
+      {%- set _ = found.append(read.item.file ~ ' on ' ~ read.item.host ~ ' (' ~ ends.date() ~ ')') -%}
+      {%- endif -%}
+      {%- endfor -%}
+      {{ found }}

@@ -1,0 +1,62 @@
+# Apache License 2.0 (see LICENSE)
+"""Has Patroni keep the slot of the way back on every member, so that the old server goes on following after a failover."""
+
+from __future__ import annotations
+
+import time
+from typing import Any
+
+from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_sides import Session, Stopped
+from ansible_collections.sutazai.platform.plugins.module_utils.postgresql.patroni_rest import Rest
+
+WAIT_SECONDS = 180
+#: A standby that has a logical slot tells the leader which rows of the catalog it needs.
+STANDBYS_WITH_SLOT = """
+SELECT application_name FROM pg_replication_slots JOIN pg_stat_replication ON pid = active_pid
+WHERE slot_type = 'physical' AND catalog_xmin IS NOT NULL AND state = 'streaming'"""
+
+
+def gets_slots(member: dict[str, Any]) -> bool:
+    """Whether it is a standby that may take over, and that the leader hears from itself."""
+    tags = member.get("tags", {})
+    apart = any(tags.get(name) for name in ("nofailover", "nostream", "replicatefrom"))
+    return member["role"] != "leader" and not apart and int(tags.get("failover_priority", 1)) > 0
+
+
+class Slots:
+    """Of the new side. Without Patroni there is nobody to tell, and nothing to wait for."""
+
+    def __init__(self, patroni: dict[str, Any] | None, database: str) -> None:
+        self.rest = Rest(patroni, patroni["username"], patroni["password"]) if patroni else None
+        self.database = database
+
+    def keep(self, name: str) -> None:
+        slot = {"type": "logical", "database": self.database, "plugin": "pgoutput"}
+        self._ask(f"told of the slot {name}", "/config", "PATCH", {"slots": {name: slot}})
+
+    def let_go(self, name: str) -> None:
+        self._ask(f"told of the slot {name}", "/config", "PATCH", {"slots": {name: None}})
+
+    def wait_for_standbys(self, leader: Session) -> None:
+        """Patroni restarts them to give them a slot, and no commit ends meanwhile. That has to be over before clients write here."""
+        members = self._ask("asked for its members", "/cluster", "GET", None).get("members", [])
+        wanted = {member["name"] for member in members if gets_slots(member)}
+        until = time.monotonic() + WAIT_SECONDS
+        while missing := wanted - {name for (name,) in leader.rows(STANDBYS_WITH_SLOT)}:
+            if time.monotonic() >= until:
+                raise Stopped(
+                    f"The slot of the way back isn't on {', '.join(sorted(missing))} after {WAIT_SECONDS} s, so the old server goes on taking "
+                    "the writes. The log there says why (journalctl -u patroni)."
+                )
+            time.sleep(0.2)
+
+    def _ask(self, what: str, path: str, method: str, body: Any) -> dict[str, Any]:
+        if not self.rest:
+            return {}
+        errors = []
+        for member in self.rest.members:
+            answer, error = self.rest.ask(member, path, method, body)
+            if not error:
+                return dict(answer)
+            errors.append(f"{member}: {error}")
+        raise Stopped(f"Patroni can't be {what} ({'; '.join(errors)}).")
