@@ -24,6 +24,8 @@ printf 'Acquire::http::Proxy "%s";\\n' "$PACKAGE_PROXY" > /etc/apt/apt.conf.d/01
 apt-get update -q
 apt-get install -y -q --no-install-recommends $PACKAGES
 systemctl disable prometheus-node-exporter
+# With it, systemd reads all its units three times when the role enables this one.
+rm /etc/init.d/prometheus-node-exporter
 apt-get clean
 # Otherwise each host spends seconds on its own index, and on looking for questions that nobody is asked.
 apt-cache gencaches
