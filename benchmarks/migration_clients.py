@@ -4,13 +4,17 @@ from __future__ import annotations
 
 import http.client
 import json
+import ssl
 import threading
 import time
+import zlib
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
 
+import dns.exception
+import dns.resolver
 import pika
 import redis
 from pika.exceptions import AMQPError
@@ -23,7 +27,7 @@ QUEUE, EXCHANGE = "orders", "shop"
 class Client(threading.Thread):
     """Does one thing after the other until it is stopped, and knows how long each took."""
 
-    pause_seconds = 0.01
+    pause_seconds = 0.1
 
     def __init__(self) -> None:
         super().__init__(daemon=True)
@@ -58,28 +62,43 @@ class Client(threading.Thread):
         self.join(60)
 
 
+def callers_names() -> list[str]:
+    """A name for each of the hundred places that the old address gives callers, so that every share has some."""
+    by_place = {zlib.crc32(name.encode()) % 100: name for name in (f"caller-{number}" for number in range(2000))}
+    return sorted(by_place.values())
+
+
+def address_of(name: str, server: str) -> str:
+    try:
+        return str(dns.resolver.resolve_at(server, name)[0])
+    except dns.exception.DNSException as error:
+        raise ConnectionError(f"{name} has no address") from error
+
+
 class Caller(Client):
-    """Asks for answers at the old gateway's address, in the name of one caller after the other. Each request is repeated once."""
+    """Asks for answers in the name of one caller after the other. A request that fails is repeated once, as it was."""
 
     REQUESTS_BY_CONNECTION = 50
-    pause_seconds = 0.1
+    pause_seconds = 0.35
 
-    def __init__(self, address: str, names: list[str]) -> None:
+    def __init__(self, address: Callable[[], str], authority: str, names: list[str]) -> None:
         super().__init__()
-        self.address, self.names, self.number = address, names, 0
-        self.answered = self.unanswered = self.tried = 0
-        self.connection: http.client.HTTPConnection | None = None
+        self.address, self.names = address, names
+        self.tls = ssl.create_default_context(cafile=authority)
+        self.answered_at: Counter[str] = Counter()
+        self.unanswered = self.tried = 0
+        self.connection: http.client.HTTPSConnection | None = None
 
     def once(self) -> None:
-        self.number += 1
-        if self.number % self.REQUESTS_BY_CONNECTION == 0:
+        number = self.answered_at.total() + self.unanswered
+        if number % self.REQUESTS_BY_CONNECTION == 0:
             self.close()
-        self.connection = self.connection or http.client.HTTPConnection(self.address, timeout=30)
-        name = self.names[self.number % len(self.names)]
-        text = f"{name} {self.number}"
+        self.tried += 1
+        self.connection = self.connection or http.client.HTTPSConnection(self.address(), timeout=30, context=self.tls)
+        name = self.names[number % len(self.names)]
+        text = f"{name} {number}"
         task = json.dumps({"tenant_id": 1, "agent_id": name, "prompt": text})
         headers = {"Content-Type": "application/json", "Prefer": "wait=20", "X-Caller": name}
-        self.tried += 1
         try:
             self.connection.request("POST", "/v1/tasks", task, headers)
             answer = self.connection.getresponse()
@@ -88,7 +107,8 @@ class Caller(Client):
             raise ConnectionError(type(error).__name__) from error
         if answer.status != 200 or json.loads(body)["output"] != text:
             raise ConnectionError(f"answered with {answer.status}")
-        self.answered, self.tried = self.answered + 1, 0
+        self.answered_at[self.connection.host] += 1
+        self.tried = 0
 
     def close(self) -> None:
         if self.tried > 1:
@@ -108,15 +128,15 @@ class Store:
 
 
 class Keys(Client):
-    """Writes to the side that lets it, in the versions of 500 keys."""
+    """Writes to the side that lets it, each key twice and then never again: a later write would hide a lost one."""
 
     def __init__(self, old: Store, new: Store) -> None:
         super().__init__()
-        self.sides, self.rows, self.number = [old, new], {f"cart-{n}": Row() for n in range(500)}, 0
+        self.sides, self.rows, self.number = [old, new], dict[str, Row](), 0
 
     def once(self) -> None:
-        key = f"cart-{self.number % 500}"
-        row, side = self.rows[key], self.sides[0]
+        key = f"cart-{self.number // 2}"
+        row, side = self.rows.setdefault(key, Row()), self.sides[0]
         row.attempted += 1
         side.client = side.client or side.connect()
         try:
@@ -128,8 +148,10 @@ class Keys(Client):
         self.number += 1
 
     def verdict(self, side: Store) -> dict[str, int]:
-        client = side.connect()
-        found = {key: int(client.get(side.prefix + key) or -1) for key in self.rows}
+        questions = side.connect().pipeline(transaction=False)
+        for key in self.rows:
+            questions.get(side.prefix + key)
+        found = {key: int(value or -1) for key, value in zip(self.rows, questions.execute(), strict=True)}
         return {
             "acknowledged": self.number,
             "lost": sum(found[key] < row.acknowledged for key, row in self.rows.items() if row.acknowledged > 0),
