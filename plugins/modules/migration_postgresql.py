@@ -281,7 +281,7 @@ def take(given: dict[str, Any]) -> dict[str, Any]:
     if given["state"] == "absent":
         undone = {
             "publish": lambda: unpublish(forward),
-            "copy": lambda: uncopy(forward),
+            "copy": lambda: uncopy(forward, given["pause_seconds"]),
             "rehearse": lambda: Switch(forward, back, given, slots).unrehearse(),
             "switch": lambda: switch(back, forward, given, slots),
             "retire": no_way_back,

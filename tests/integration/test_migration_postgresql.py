@@ -297,8 +297,14 @@ SELECT (SELECT count(*) FROM pg_publication), (SELECT count(*) FROM pg_subscript
 def test_nothing_is_left_of_a_move_that_is_undone_and_one_that_is_over_keeps_the_new_side(steps: Steps) -> None:
     """The last one, as there is no way back from it."""
     databases = steps.databases
-    for step in ("switch", "copy", "publish"):  # a killed run may have prepared the first
-        assert steps(step, "absent")["done"]
+    assert steps("switch", "absent")["done"]  # a killed run may have prepared it
+    login = f"host=127.0.0.1 port={databases.new.port} user=application dbname=postgres"
+    with psycopg.connect(login, autocommit=True) as pooled:
+        assert pooled.execute("SHOW transaction_read_only").fetchone() == ("on",)
+        for step in ("copy", "publish"):
+            assert steps(step, "absent")["done"]
+        with pytest.raises(psycopg.OperationalError):  # it would never write again
+            pooled.execute("SELECT 1")
     for side in (databases.old, databases.new):
         assert databases.ask(side, LEFT) == [(0,) * 7]
     assert databases.ask(databases.new, "SELECT count(*) FROM agent_data") == [(0,)]

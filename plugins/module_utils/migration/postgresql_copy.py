@@ -17,6 +17,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgre
     closing,
     drop_slot,
     drop_subscription,
+    end_sessions,
     is_closed,
     lag_problem,
     opening,
@@ -335,7 +336,7 @@ def wait_for_tables(session: Session, way: Way, seconds: float) -> list[str]:
         time.sleep(0.2)
 
 
-def uncopy(way: Way) -> dict[str, Any]:
+def uncopy(way: Way, pause_seconds: float) -> dict[str, Any]:
     """Ends the copy, and empties what it has filled: only while the old side takes the writes."""
     with sessions(way.publisher, way.subscriber) as (old, new):
         if is_closed(old):
@@ -358,4 +359,8 @@ def uncopy(way: Way) -> dict[str, Any]:
             drop_slot(old, way)
         if is_closed(new):
             carefully(new, "open the new side", opening(new))
+        if is_closed(new) is not None:
+            # Sessions from before stay read-only, and a pooler would go on using them.
+            (opened,) = new.rows("SELECT clock_timestamp()::text")[0]
+            end_sessions(new, opened, time.monotonic() + pause_seconds)
     return {"changed": bool(there), "done": True}

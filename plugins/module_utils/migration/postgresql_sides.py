@@ -249,6 +249,24 @@ def opening(session: Session) -> list[str]:
     return fences + read_only(session, False)
 
 
+CLIENTS = """
+SELECT pid, state = 'idle' FROM pg_stat_activity JOIN pg_roles ON rolname = usename
+WHERE datname = current_database() AND backend_type = 'client backend' AND NOT rolsuper AND NOT rolreplication
+  AND backend_start < %s::timestamptz AND application_name <> %s"""
+
+
+def end_sessions(session: Session, before: str, until: float) -> None:
+    """Of clients, which began before a time. Those in a transaction may end it first, until then on the monotonic clock."""
+    while clients := session.rows(CLIENTS, (before, APPLICATION)):
+        late = time.monotonic() >= until
+        if time.monotonic() >= until + 30:
+            raise Stopped(f"Sessions of {len(clients)} clients don't end ({clients[0][0]}, for one). Run this again.")
+        for number, idle in clients:
+            if idle or late:
+                session.rows("SELECT pg_terminate_backend(%s)", (number,))
+        time.sleep(0.02)
+
+
 def mark(session: Session) -> str:
     """A position in the log behind everything that was committed before. It is on the disk, so it is sent at once."""
     return session.rows(f"SELECT pg_logical_emit_message(true, {literal(SCHEMA)}, '')::text")[0][0]

@@ -19,6 +19,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgre
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_sides import (
     APPLICATION,
+    CLIENTS,
     Session,
     Stopped,
     Way,
@@ -27,6 +28,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgre
     closing,
     drop_slot,
     drop_subscription,
+    end_sessions,
     is_closed,
     lag_problem,
     mark,
@@ -288,21 +290,12 @@ class Switch:
         require(target, self.then, 60)
 
     def send_clients_away(self) -> None:
-        """Ends sessions from before, as they still see the former side. Those in a transaction may end it first."""
+        """Ends sessions from before, as they still see the former side."""
         with sessions(self.now.publisher, self.now.subscriber) as (source, target):
             (last,) = source.rows("SELECT clock_timestamp()::text")[0]
             until = time.monotonic() + self.given["pause_seconds"]
             for session, before in ((source, last), (target, self.opened)):
-                while clients := session.rows(CLIENTS, (before, APPLICATION)):
-                    late = time.monotonic() >= until
-                    if time.monotonic() >= until + 30:
-                        raise Stopped(
-                            f"Sessions of {len(clients)} clients don't end ({clients[0][0]}, for one). Run this again."
-                        )
-                    for number, idle in clients:
-                        if idle or late:
-                            session.rows("SELECT pg_terminate_backend(%s)", (number,))
-                    time.sleep(0.02)
+                end_sessions(session, before, until)
 
     def drop(self, way: Way) -> None:
         """Subscription and slot, also of a way that was never used."""
@@ -314,10 +307,6 @@ class Switch:
             drop_slot(publisher, way)
 
 
-CLIENTS = """
-SELECT pid, state = 'idle' FROM pg_stat_activity JOIN pg_roles ON rolname = usename
-WHERE datname = current_database() AND backend_type = 'client backend' AND NOT rolsuper AND NOT rolreplication
-  AND backend_start < %s::timestamptz AND application_name <> %s"""
 #: Sequences by the column that they belong to, or else by name.
 SEQUENCES = f"""
 SELECT space.nspname || '.' || COALESCE(owner.relname || '.' || attname, relation.relname), relation.oid::int8
