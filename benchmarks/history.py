@@ -36,10 +36,9 @@ The leader's host is killed after {killed_after} s. Rows are counted when no mor
 
 def rows_since(lab: Lab, began: datetime) -> dict[str, int]:
     """By when tasks were answered: rows of earlier ones may still come."""
-    query = f"SELECT count(*), count(DISTINCT task_id) FROM agent_data WHERE created_at >= '{began:%F %T}'"
-    rows, tasks = lab.run(lab.postgresql_leader(), "runuser -u postgres -- psql -At application", query.encode()).split(
-        "|"
-    )
+    psql = f"runuser -u postgres -- psql --dbname=application -At --set=began={began:%FT%T}"
+    query = b"SELECT count(*), count(DISTINCT task_id) FROM agent_data WHERE created_at >= :'began'"
+    rows, tasks = lab.run(lab.postgresql_leader(), psql, query).split("|")
     return {"rows": int(rows), "tasks": int(tasks)}
 
 
