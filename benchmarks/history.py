@@ -34,14 +34,6 @@ The leader's host is killed after {killed_after} s. Rows are counted when no mor
 """
 
 
-def rows_since(lab: Lab, began: datetime) -> dict[str, int]:
-    """By when tasks were answered: rows of earlier ones may still come."""
-    psql = f"runuser -u postgres -- psql --dbname=application -At --set=began={began:%FT%T}"
-    query = b"SELECT count(*), count(DISTINCT task_id) FROM agent_data WHERE created_at >= :'began'"
-    rows, tasks = lab.run(lab.postgresql_leader(), psql, query).split("|")
-    return {"rows": int(rows), "tasks": int(tasks)}
-
-
 def measure(lab: Lab) -> dict[str, Any]:
     targets = vegeta.tasks(f"https://{lab.virtual_address}", "respond-async") * (REQUESTS // vegeta.AGENTS)
     began = datetime.now(UTC)
@@ -51,7 +43,7 @@ def measure(lab: Lab) -> dict[str, Any]:
         say(f"killed {whole_host(Lab.postgresql_leader)(lab)}")
         statuses = attack.result()["status_codes"]
     counted: dict[str, int] = {}
-    while (now := rows_since(lab, began)) != counted:
+    while (now := lab.history(since=f"{began:%FT%T}")) != counted:
         counted = now
         say(json.dumps(counted))
         time.sleep(QUIET_SECONDS)

@@ -117,7 +117,7 @@ class Company:
         """Its exit code. It is killed with all that it has started here, so many seconds after it has said a pattern; what runs on the hosts goes on."""
         inventories = (self.hosts.settings.made_inventory, OLD_PLATFORM / "legacy.yml", OLD_PLATFORM / "copier.yml")
         command = ["ansible-playbook", *(f"--inventory={each}" for each in inventories), playbook, *options]
-        variables = {**os.environ, **converge.environment(self.hosts.settings), "PYTHONUNBUFFERED": "1"}
+        variables = {**os.environ, **converge.environment(self.hosts.settings)}
         with (
             log.open("w", encoding="utf-8") as output,
             subprocess.Popen(

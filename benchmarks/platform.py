@@ -50,10 +50,10 @@ class Lab(Hosts):
     def postgresql_leader(self) -> str:
         return self.first("postgresql", "curl -sk -o /dev/null -f https://$(hostname -I | cut -d' ' -f1):8008/primary")
 
-    def history(self, run: str) -> dict[str, int]:
-        """What agent_data has of a run's tasks."""
-        psql = f"runuser -u postgres -- psql --dbname=application -At --set=run={run}"
-        query = b"SELECT count(*), count(DISTINCT task_id) FROM agent_data WHERE starts_with(task_id::text, :'run')"
+    def history(self, run: str = "", since: str = "-infinity") -> dict[str, int]:
+        """What agent_data has of a run's tasks, or of those that were answered since a time in UTC."""
+        psql = f"runuser -u postgres -- psql --dbname=application -At --set=run={run} --set=since={since}"
+        query = b"SELECT count(*), count(DISTINCT task_id) FROM agent_data WHERE starts_with(task_id::text, :'run') AND created_at >= :'since'"
         rows, tasks = self.run(self.postgresql_leader(), psql, query).split("|")
         return {"rows": int(rows), "tasks": int(tasks)}
 
