@@ -1,13 +1,20 @@
 ---
 # Of all servers that the two platforms reach each other at.
 - name: Read the certificates that the parallel time needs
-  ansible.builtin.slurp:
-    src: "{{ item.file }}"
-  delegate_to: "{{ item.host }}"
-  loop: "{{ __migration_certificates }}"
-  loop_control: {label: "{{ item.host }}"}
-  register: __migration_read
-  no_log: true # the old gateway's may have its key in it
+  block:
+    - name: Read each on its host
+      ansible.builtin.slurp:
+        src: "{{ item.file }}"
+      delegate_to: "{{ item.host }}"
+      loop: "{{ __migration_certificates }}"
+      register: __migration_read
+      no_log: true # the old gateway's may have its key in it
+  rescue:
+    - name: Say which can't be read
+      ansible.builtin.fail:
+        msg: >-
+          {% for read in __migration_read.results | select('failed') %}The certificate {{ read.item.file }} on {{ read.item.host }} can't be read. {% endfor
+          %}Correct its path in the inventory: migration_gateway_cert_file, haproxy_tls_cert_file or platform_tls_cert_file.
 
 - name: Refuse certificates that end within it
   ansible.builtin.assert:
