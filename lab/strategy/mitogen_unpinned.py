@@ -5,11 +5,17 @@ workers are what takes the time, and so half of the machine stood idle: 146 s fo
 
 Before a collection's module runs, its worker reads the metadata of every installed collection, to learn their directories. That was three
 quarters of the workers' processor time.
+
+Tasks that need no host get no process of their own: lab/inline_worker.py.
 """
 
 from __future__ import annotations
 
+import sys
+from pathlib import Path
+
 import ansible.collections.list
+import ansible.plugins.strategy
 import ansible_mitogen.affinity
 
 ansible_mitogen.affinity.policy = ansible_mitogen.affinity.Policy()
@@ -18,6 +24,11 @@ ansible_mitogen.affinity.policy = ansible_mitogen.affinity.Policy()
 import ansible_mitogen.loaders  # noqa: E402
 import ansible_mitogen.planner  # noqa: E402
 import ansible_mitogen.strategy  # noqa: E402
+
+sys.path.append(str(Path(__file__).resolve().parents[2]))
+from lab.inline_worker import ThriftyWorker  # noqa: E402
+
+ansible.plugins.strategy.WorkerProcess = ThriftyWorker
 
 DIRECTORIES = frozenset(path.decode() for path in ansible.collections.list.list_collection_dirs())
 ansible_mitogen.planner._load_collections = lambda invocation: invocation._extra_sys_paths.update(DIRECTORIES)
