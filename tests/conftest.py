@@ -9,6 +9,8 @@ from pathlib import Path
 # What preflight says of files that Ansible passes over. The checkout's own settings have Ansible refuse them.
 os.environ.setdefault("ANSIBLE_DUPLICATE_YAML_DICT_KEY", "warn")
 os.environ.setdefault("ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED", "false")
+# Else OpenSSL reads all public authorities for each connection. In the system's directory it still finds the one that it needs.
+os.environ["SSL_CERT_FILE"] = os.devnull
 
 from ansible.utils.collection_loader import AnsibleCollectionConfig
 from ansible.utils.collection_loader._collection_finder import _AnsibleCollectionFinder

@@ -16,10 +16,12 @@ import weakref
 from collections.abc import Mapping
 from pathlib import Path
 
+from tests.integration.warm_python import IMPORTED
+
 COLLECTIONS = Path(__file__).resolve().parents[2] / ".ansible" / "collections"
 MODULES = "ansible_collections.sutazai.platform.plugins.modules"
 CONTEXT = multiprocessing.get_context("forkserver")
-CONTEXT.set_forkserver_preload(["ansible.module_utils.testing", "ansible.module_utils.urls", __name__])
+CONTEXT.set_forkserver_preload(["ansible.module_utils.testing", *IMPORTED, __name__])
 
 
 def be_module(name: str, arguments: dict, environment: dict[str, str], directory: str, said: Path) -> None:

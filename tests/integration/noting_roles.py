@@ -151,11 +151,8 @@ class Platform:
             ANSIBLE_GATHERING="explicit",
             ANSIBLE_CALLBACKS_ENABLED="ansible.builtin.default",
             ANSIBLE_PIPELINING="1",
-            ANSIBLE_STRATEGY="inline",
-            ANSIBLE_STRATEGY_PLUGINS=str(Path(__file__).with_name("strategy")),
             STATE=str(self.state),
             LOG=str(self.log),
-            COMPILED_TEMPLATES=str(self.directory.parent),  # for the tests that follow, too
         )
 
     def noted(self) -> list[str]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import shutil
 import subprocess
+import sys
 import time
 
 import pytest
@@ -40,6 +41,7 @@ class Authority:
         (directory / "variables.yml").write_text(
             yaml.safe_dump(
                 {
+                    "ansible_python_interpreter": sys.executable,
                     "platform_state_directory": str(directory),
                     "platform_name": "test",
                     "pki_ca_passphrase": "correct horse battery",

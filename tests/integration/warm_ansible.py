@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import atexit
+import gc
 import importlib
 import json
 import os
+import pkgutil
 import signal
 import subprocess
 import sys
@@ -15,19 +17,49 @@ import traceback
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
+from tests.integration import warm_python
+
 CHECKOUT = Path(__file__).resolve().parents[2]
 LONGEST_SECONDS = 900
-IMPORTED = (
-    *("ansible.cli.playbook", "ansible.executor.playbook_executor", "ansible.inventory.manager"),
-    *(
-        f"ansible.plugins.{name}"
-        for name in ("action.normal", "connection.local", "filter.core", "filter.mathstuff", "lookup.file")
-    ),
-    *(
-        f"ansible.plugins.{name}"
-        for name in ("shell.sh", "strategy.linear", "test.core", "inventory.yaml", "vars.host_group_vars")
-    ),
+IMPORTED = ("ansible.cli.playbook", "ansible.executor.playbook_executor", "ansible.inventory.manager")
+PLUGINS = (
+    "action",
+    "become",
+    "cache",
+    "callback",
+    "filter",
+    "inventory",
+    "lookup",
+    "shell",
+    "strategy",
+    "test",
+    "vars",
 )
+
+
+def warm_up() -> None:
+    """Also without a process for each task of each host: they have their task one after the other, in the play's order."""
+    for name in IMPORTED:
+        importlib.import_module(name)
+    for kind in PLUGINS:
+        package = importlib.import_module(f"ansible.plugins.{kind}")
+        for plugin in pkgutil.iter_modules(package.__path__, f"{package.__name__}."):
+            importlib.import_module(plugin.name)
+
+    from ansible import constants
+    from ansible.plugins import strategy
+
+    from lab.inline_worker import InlineWorker
+    from plugins.plugin_utils.compiled_modules import keep_on_hosts
+    from plugins.plugin_utils.compiled_templates import compile_once
+
+    strategy.WorkerProcess = InlineWorker
+    warm_python.use_for_local_hosts()
+    # As the callback warm_workers does, which some tests switch off. What is compiled stays for the plays that follow.
+    compile_once(constants.DEFAULT_LOCAL_TMP)
+    keep_on_hosts()
+    gc.freeze()
+    gc.set_threshold(50_000)
 
 
 def become_playbook(request: dict) -> int:
@@ -54,8 +86,7 @@ def serve() -> None:
     """Each line of the input is a request, each line of the output the exit code of what was asked for."""
     requests = os.fdopen(os.dup(0))
     answers = os.fdopen(os.dup(1), "w")
-    for name in IMPORTED:
-        importlib.import_module(name)
+    warm_up()
     for line in requests:
         child = os.fork()
         if not child:
