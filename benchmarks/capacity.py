@@ -98,7 +98,7 @@ def plain_set_up() -> Iterator[Subject]:
         Path(name).chmod(0o755)  # for the broker's user
         broker = rabbitmq_servers.Node(Path(name), 0)
         broker.start()
-        stack.callback(rabbitmq_servers.stop_port_mapper)
+        stack.callback(rabbitmq_servers.stop_port_mapper, broker.epmd)
         stack.callback(broker.kill)
         broker.wait()
         assert broker.process

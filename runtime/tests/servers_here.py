@@ -28,17 +28,11 @@ from tests.integration import rabbitmq_servers, redis_servers
 from tests.integration.ports import free_ports
 from tests.odd_passwords import ODD
 
-# Other ports than the nodes of the collection's own tests.
-NODE_NUMBER = 7
 CHECKOUT = Path(__file__).resolve().parents[2]
 
 
 AGENT_COMMAND = [sys.executable, "-m", "sutazai_runtime.agent"]
 TLS_FILES = {"cacert": "ca.crt", "cert": "host.crt", "key": "host.key"}
-
-
-def tls_port(node: rabbitmq_servers.Node) -> int:
-    return node.distribution + 1
 
 
 @pytest.fixture(scope="session")
@@ -48,9 +42,9 @@ def broker() -> Iterator[rabbitmq_servers.Node]:
     # Not below pytest's directory, which only its own user may enter.
     directory = Path(tempfile.mkdtemp(prefix="sutazai-runtime-"))
     directory.chmod(0o755)
-    node = rabbitmq_servers.Node(directory, NODE_NUMBER)
+    node = rabbitmq_servers.Node(directory, 1)
     redis_servers.certificates(node.directory, ",DNS:rabbitmq.service.consul")
-    tls = {"listeners.ssl.1": f"127.0.0.1:{tls_port(node)}"}
+    tls = {"listeners.ssl.1": f"127.0.0.1:{node.amqps}"}
     tls |= {f"ssl_options.{name}file": str(node.directory / f"{file}") for name, file in TLS_FILES.items()}
     with (node.directory / "rabbitmq.conf").open("a") as configuration:
         configuration.writelines(f"{name} = {value}\n" for name, value in tls.items())
@@ -61,7 +55,7 @@ def broker() -> Iterator[rabbitmq_servers.Node]:
         yield node
     finally:
         node.kill()
-        rabbitmq_servers.stop_port_mapper()
+        rabbitmq_servers.stop_port_mapper(node.epmd)
         shutil.rmtree(directory)
 
 
@@ -152,7 +146,7 @@ def broker_settings(broker: rabbitmq_servers.Node, tmp_path_factory: pytest.Temp
 
 @pytest.fixture
 def tls_broker_settings(broker: rabbitmq_servers.Node, broker_settings: BrokerSettings) -> BrokerSettings:
-    changes = {"nodes": [f"127.0.0.1:{tls_port(broker)}"], "tls": True, "ca_file": broker.directory / "ca.crt"}
+    changes = {"nodes": [f"127.0.0.1:{broker.amqps}"], "tls": True, "ca_file": broker.directory / "ca.crt"}
     return broker_settings.model_copy(update=changes)
 
 

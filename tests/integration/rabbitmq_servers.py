@@ -12,12 +12,11 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
+from tests.integration.ports import free_ports
+
 PROGRAM = Path("/usr/lib/rabbitmq/bin/rabbitmq-server")
 ADMINISTRATOR, PASSWORD = "admin", "password-of-these-tests"
 EPMD = Path("/usr/bin/epmd")
-# A port mapper of these nodes' own, which no other Erlang on this machine has to do with, and ends with them. Tests that run at the same time
-# have one each: from its port on there is room for the AMQP, management and distribution port of nine nodes.
-EPMD_PORT = 25800
 CONFIGURATION = """
 listeners.tcp.1 = 127.0.0.1:{amqp}
 management.tcp.ip = 127.0.0.1
@@ -43,7 +42,7 @@ def unavailable() -> str:
     return ""
 
 
-def stop_port_mapper(epmd: int = EPMD_PORT) -> None:
+def stop_port_mapper(epmd: int) -> None:
     """It started with the first node, and doesn't go before it has noticed that the last one is gone."""
     for _ in range(50):
         done = subprocess.run([str(EPMD), "-port", str(epmd), "-kill"], capture_output=True, text=True, check=False)
@@ -53,17 +52,20 @@ def stop_port_mapper(epmd: int = EPMD_PORT) -> None:
 
 
 class Node:
-    """One node. Its name ends in @localhost, so that no other machine can be meant."""
+    """One node. Its name ends in @localhost, so that no other machine can be meant.
+
+    It has a port mapper of its own, which no other test's Erlang has to do with; the nodes of a cluster are given the same `epmd`.
+    """
 
     def __init__(
         self,
         directory: Path,
         number: int,
-        epmd: int = EPMD_PORT,
+        epmd: int = 0,
         plugins: Sequence[str] = ("rabbitmq_consistent_hash_exchange",),
     ) -> None:
-        self.name, self.epmd = f"sutazai{number}@localhost", epmd
-        self.amqp, self.management, self.distribution = (epmd + 10 * (number + 1) + offset for offset in range(3))
+        self.name, self.epmd = f"sutazai{number}@localhost", epmd or free_ports(1)[0]
+        self.amqp, self.amqps, self.management, self.distribution = free_ports(4)
         self.url = f"http://127.0.0.1:{self.management}"
         self.directory = directory / f"node-{number}"
         self.process: subprocess.Popen[bytes] | None = None

@@ -20,7 +20,6 @@ from tests.integration.rabbitmq_servers import ADMINISTRATOR, PASSWORD, Node, st
 from tests.integration.waiting import eventually
 
 pytestmark = pytest.mark.skipif(bool(unavailable()), reason=unavailable())
-EPMD_PORT = 25900
 SHOVELS = ("rabbitmq_shovel", "rabbitmq_shovel_management")
 
 
@@ -49,7 +48,7 @@ def sides() -> Iterator[tuple[Side, Side]]:
     # pytest's own folders are root's alone.
     directory = Path(tempfile.mkdtemp(prefix="sutazai-rabbitmq-", dir="/tmp"))
     directory.chmod(0o755)
-    nodes = [Node(directory, 0, EPMD_PORT, ()), Node(directory, 1, EPMD_PORT, SHOVELS)]
+    nodes = [Node(directory, 0, plugins=()), Node(directory, 1, plugins=SHOVELS)]
     try:
         for node in nodes:
             node.start()
@@ -70,7 +69,7 @@ def sides() -> Iterator[tuple[Side, Side]]:
     finally:
         for node in nodes:
             node.kill()
-        stop_port_mapper(EPMD_PORT)
+            stop_port_mapper(node.epmd)
         shutil.rmtree(directory)
 
 

@@ -22,6 +22,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.api impo
 )
 
 from tests.integration.module_process import ModuleProcess
+from tests.integration.ports import free_ports
 from tests.integration.rabbitmq_servers import ADMINISTRATOR, PASSWORD, Node, stop_port_mapper, unavailable
 from tests.integration.waiting import eventually
 
@@ -42,7 +43,8 @@ class Cluster:
     """Nodes, and this collection's modules run against them as on one of their hosts."""
 
     def __init__(self, directory: Path) -> None:
-        self.nodes = [Node(directory, number) for number in range(1, 6)]
+        (self.epmd,) = free_ports(1)
+        self.nodes = [Node(directory, number, self.epmd) for number in range(1, 6)]
 
     def names(self, *numbers: int) -> list[str]:
         return [self.nodes[number - 1].name for number in numbers]
@@ -120,7 +122,7 @@ def cluster():
     finally:
         for node in made.nodes:
             node.kill()
-        stop_port_mapper()
+        stop_port_mapper(made.epmd)
         shutil.rmtree(directory)
 
 
@@ -170,6 +172,7 @@ def test_from_three_to_five_and_back(cluster):
         assert moved["changed"], moved
         taken = cluster.run("rabbitmq_cluster", nodes=three, removed_nodes=leaving)
         assert taken["removed"] == leaving, taken
+        eventually(lambda: len(writer.sent) > 50)
     finally:
         writer.stop()
 
@@ -182,7 +185,6 @@ def test_from_three_to_five_and_back(cluster):
     # A publisher that tried again may have sent one twice, but none may be missing.
     received = cluster.drain()
     assert set(writer.sent) - set(received) == set()
-    assert len(writer.sent) > 50
     assert writer.failures < len(writer.sent)
 
 

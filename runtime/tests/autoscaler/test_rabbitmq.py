@@ -107,7 +107,7 @@ def broker(collection_helper):
         yield node.url, servers.ADMINISTRATOR, servers.PASSWORD
     finally:
         node.kill()
-        servers.stop_port_mapper()
+        servers.stop_port_mapper(node.epmd)
         shutil.rmtree(directory)
 
 
