@@ -21,10 +21,18 @@
             state: stopped
           delegate_to: "{{ missing }}"
 
-        # Verify says what the cluster knows. A Consul server that is gone is alive to the others until gossip has missed it.
-        - name: Give the others the time to notice
-          ansible.builtin.pause:
-            seconds: 25
+        # Verify says what the cluster knows. A Consul server that is gone is healthy until gossip, and then autopilot, has missed it.
+        - name: Wait until the others have noticed
+          ansible.builtin.uri:
+            url: http://127.0.0.1:8500/v1/operator/autopilot/state
+            headers: {X-Consul-Token: "{{ platform_consul_management_token }}"}
+          register: autopilot
+          until:
+            - autopilot.status == 200 # not during an election
+            - missing not in autopilot.json.Servers.values() | selectattr('Healthy') | map(attribute='Name')
+          retries: 120
+          delay: 1
+          no_log: true
           when: component == 'consul'
 
         - name: Be in a hurry

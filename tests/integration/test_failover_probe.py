@@ -56,12 +56,26 @@ class Run:
         """As many writes, of one series or all, that were begun after `since`."""
 
         def so() -> bool:
-            with open(Path(self.place["directory"]) / "records.jsonl", encoding="utf-8") as file:
-                known = parse(file)
+            known = self.so_far()
             writes = [write for one in known.series if series in ("", one.name) for write in one.writes]
             return sum(write.acknowledged and known.wall + write.began > since for write in writes) >= count
 
         eventually(so)
+
+    def so_far(self):
+        with open(Path(self.place["directory"]) / "records.jsonl", encoding="utf-8") as file:
+            return parse(file)
+
+    def await_outage(self, seconds: float) -> float:
+        """Until it is the longest gap and more than 20 attempts have failed, however slow this machine is; then the time."""
+        began = time.time()
+
+        def so() -> bool:
+            series = judge(self.so_far(), Events(self.injected))["series"][0]
+            return series["failed"] > 20 and time.time() - began > seconds + series["longest_gap_before_fault_seconds"]
+
+        eventually(so)
+        return time.time()
 
     def finish(self) -> dict:
         assert module(self.place, state="stopped").result(300)["changed"]
@@ -163,8 +177,7 @@ def test_postgresql_that_is_killed_loses_nothing_it_acknowledged(database, tmp_p
     assert run.await_writing()["target"] == "failover_probe_test_1"
     run.fault()
     database.kill()
-    time.sleep(2)
-    back = time.time()
+    back = run.await_outage(2)
     database.start()
     run.await_acknowledged(since=back)
     result = run.finish()
@@ -198,8 +211,7 @@ def test_a_hung_postgresql_does_not_hang_the_probe(database, tmp_path):
     )
     for pid in processes:
         os.kill(pid, signal.SIGSTOP)
-    time.sleep(3)
-    back = time.time()
+    back = run.await_outage(3)
     for pid in processes:
         os.kill(pid, signal.SIGCONT)
     run.await_acknowledged(since=back)
@@ -309,8 +321,7 @@ def test_consul_that_stands_still(agent, tmp_path):
     run.await_writing()
     run.fault()
     process.send_signal(signal.SIGSTOP)
-    time.sleep(4)
-    back = time.time()
+    back = run.await_outage(4)
     process.send_signal(signal.SIGCONT)
     run.await_acknowledged(since=back)
     result = run.finish()

@@ -14,9 +14,12 @@ import time
 from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.sutazai.platform.plugins.module_utils.migration.traffic import requests_of
+from ansible_collections.sutazai.platform.plugins.modules import migration_traffic
 
 from tests.integration.envoy_gateway import Backend
 from tests.integration.modules import ROOT, run_ansible, run_module
@@ -224,11 +227,17 @@ def test_without_the_new_platform_everybody_has_the_old_one(address: Address) ->
     eventually(lambda: address.ask() == "old")
 
 
-def test_the_old_address_goes_when_nobody_calls_it(address: Address) -> None:
-    assert "runs since" in address.module(quiet_seconds=60)["msg"]
+def test_the_old_address_goes_when_nobody_calls_it(address: Address, monkeypatch: pytest.MonkeyPatch) -> None:
+    assert "runs since" in address.module(quiet_seconds=3600)["msg"]
     time.sleep(3)
+    asked = time.time()
     address.ask()
-    assert "1 requests have come to the old address in the last 2 s" in address.module(quiet_seconds=2)["msg"]
+    share = migration_traffic.Share(f"{address.directory}/share.map", f"/run/{address.unit}/admin.sock")
+    eventually(lambda: requests_of(migration_traffic.ask(share.socket, "show events requests")))
+    # With its clock held: on a busy machine the two seconds may be over by now.
+    monkeypatch.setattr(migration_traffic, "time", SimpleNamespace(time=lambda: asked))
+    with pytest.raises(migration_traffic.Stopped, match="1 requests have come to the old address in the last 2 s"):
+        migration_traffic.quiet(share, {"quiet_seconds": 2})
     time.sleep(2.1)
     assert address.module(quiet_seconds=2)["says"] == ["Nobody calls the old address any more."]
     address.process.terminate()

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 import signal
-import time
 
 import pytest
 
@@ -81,9 +81,14 @@ def test_goes_on_after_being_killed_and_takes_no_data(servers):
     assert "never overwritten" in refused["msg"]
     servers.call("redis-5", "FLUSHALL")
 
-    for delay in (0.9, 1.2, 1.6):
+    # Killed when slots are given out, when the nodes have met, and when the first one follows another.
+    for asked, reached in (
+        ("INFO", "cluster_slots_assigned:[1-9]"),
+        ("INFO", "cluster_known_nodes:6"),
+        ("NODES", "slave"),
+    ):
         forming = servers.popen("redis_cluster")
-        time.sleep(delay)
+        eventually(lambda asked=asked, reached=reached: re.search(reached, servers.call("redis-1", "CLUSTER", asked)))
         forming.send_signal(signal.SIGKILL)
         forming.communicate()
     formed = servers.run("redis_cluster")

@@ -114,7 +114,7 @@ def test_forms_once_and_hands_over_without_losing_a_write(servers):
     assert servers.run("redis_sentinel_info")["masters"] == []
 
     forming = servers.popen("redis_sentinel", **SENTINEL)
-    time.sleep(0.9)
+    eventually(lambda: servers.call("redis-1", "ROLE")[0] == "master")
     forming.send_signal(signal.SIGKILL)
     forming.communicate()
     formed = form(servers)

@@ -33,12 +33,11 @@ class Clock:
 
 
 def until(what, seconds=90.0):
-    """Ask again and again; how long it took."""
+    """Ask again and again."""
     began = time.monotonic()
     while not what():
         assert time.monotonic() - began < seconds, "it doesn't happen"
         time.sleep(0.05)
-    return time.monotonic() - began
 
 
 def asking(lock, clock):
@@ -68,14 +67,15 @@ def test_one_has_it_and_gives_it_back_without_a_delay(consul, key):
 def test_what_nobody_renews_goes_to_another_one_after_the_delay(consul, key):
     clock = Clock()
     silent, other = Lock(consul, key, "silent", 1, 4), Lock(consul, key, "other", 10, 4, clock)
+    # From before it is taken: then a slow machine can only make the times longer.
+    began = time.monotonic()
     assert silent.keep()
     assert not other.keep()
     # It isn't asked for while the session ends: Consul keeps no delay for a request that was on its way then.
-    assert until(lambda: not consul.holder(key)) > 0.9, "before the time to live was over"
-    began = time.monotonic()
-    assert not asking(other, clock)()
+    until(lambda: not consul.holder(key))
+    assert time.monotonic() - began >= 1, "before the time to live was over"
     until(asking(other, clock))
-    assert time.monotonic() - began > 2, "before the delay was over"
+    assert time.monotonic() - began >= 1 + 4, "before the delay was over"
     assert not silent.held, "the time to live is over"
     assert not silent.keep(), "the other one has it"
     other.release()

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import time
 
 import pytest
 from ansible_collections.sutazai.platform.plugins.module_utils.postgresql import pgbackrest_archive as archive
@@ -162,13 +161,12 @@ def test_a_replica_is_made_from_the_newest_backup(there, tmp_path):
 
 
 def test_a_member_that_has_much_waiting_waits_less_for_the_slower_repository(there, tmp_path, monkeypatch):
-    monkeypatch.setattr(archive, "PATIENCE_SECONDS", 60)
+    monkeypatch.setattr(archive, "PATIENCE_SECONDS", 600)
     monkeypatch.setattr(archive, "HURRY_SECONDS", 0.2)
     monkeypatch.setattr(archive, "HURRY_SEGMENTS", 2)
-    (tmp_path / "two").write_text("exec sleep 60")
+    (tmp_path / "two").write_text(f"exec perl -e 'sleep 60; mkdir q({tmp_path}/awaited)'")
     (tmp_path / "pg_wal/archive_status").mkdir(parents=True)
     for name in ("A.ready", "B.ready", "0.done"):
         (tmp_path / "pg_wal/archive_status" / name).touch()
-    begun = time.monotonic()
     assert there.push(os.path.join(tmp_path, "pg_wal/A")) == 0
-    assert time.monotonic() - begun < 30
+    assert not (tmp_path / "awaited").exists()
