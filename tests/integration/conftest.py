@@ -10,23 +10,29 @@ from xdist.scheduler import LoadScopeScheduling
 from tests.tools.stages import STOPS_MEMBERS, TALK_TO_THE_LAB
 
 SHARE_THE_LAB = tuple(PurePath(path).name for path in (*TALK_TO_THE_LAB, STOPS_MEMBERS))
-# They begin, or one of them would go on alone when all others have ended.
+# They begin, or one of them would go on alone when all others have ended. Those that wait most come first: at the end, when no other tests
+# run beside these, the processors need work.
 LONGEST = (
     *SHARE_THE_LAB,
-    "test_migration.py",
     "test_rabbitmq_scaling.py",
-    "test_rotate_tokens.py",
     "test_redis_sentinel.py",
-    "test_redis_scaling.py",
-    "test_rotate_secrets.py",
-    "test_drift_and_export.py",
-    "test_rolling_restart_edge.py",
-    "test_rolling_upgrade.py",
-    "test_retire.py",
-    "test_rotate_broker_password.py",
-    "test_python_environment.py",
-    "test_pki_authority.py",
+    "test_monitoring_roles.py",
     "test_consul_scaling.py",
+    "test_redis_scaling.py",
+    "test_migration.py",
+    "test_migration_rabbitmq.py",
+    "test_pgbackrest_repositories.py",
+    "test_patroni_modules.py",
+    "test_failover_probe.py",
+    "test_consul_modules.py",
+    "test_haproxy_role.py",
+    "test_gateway_envoy.py",
+    "test_rolling_restart_edge.py",
+    "test_python_environment.py",
+    "test_rotate_secrets.py",
+    "test_rolling_upgrade.py",
+    "test_rolling_reboot.py",
+    "test_status.py",
 )
 
 

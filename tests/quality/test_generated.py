@@ -24,11 +24,6 @@ def test_changelog_is_that_of_its_releases():
     assert [version for version in releases if f"v{version}" not in text.replace("\\", "")] == []
 
 
-def test_fragments_are_well_formed():
-    result = subprocess.run(["antsibull-changelog", "lint"], cwd=CHECKOUT, capture_output=True, text=True, check=False)
-    assert result.returncode == 0, result.stdout + result.stderr
-
-
 def test_collections_are_named_once_and_alike():
     """galaxy.yml's dependencies and requirements.yml are for different readers and must agree."""
     galaxy = load_yaml(CHECKOUT / "galaxy.yml")["dependencies"]

@@ -1,7 +1,8 @@
 """`python -m tests.tools.ansible_lint [ARGUMENT ...]`: ansible-lint, without what it does again for each of hundreds of files.
 
 It starts ansible-playbook for each playbook and role, and again for each that another imports. One process checks them all here; only
-if that finds something does each get its own, to name what is wrong where. And it matches each path with all its patterns at each use.
+if that finds something does each get its own, to name what is wrong where. It matches each path with all its patterns at each use.
+And with each task it copies where each of its words stands, which never changes.
 """
 
 from __future__ import annotations
@@ -15,6 +16,7 @@ from functools import cache
 from typing import Any
 
 import yaml
+from ansible._internal._datatag._tags import Origin
 from ansiblelint import file_utils
 from ansiblelint.__main__ import main
 from ansiblelint.runner import Runner
@@ -45,4 +47,5 @@ if __name__ == "__main__":
     gc.set_threshold(50_000)  # it keeps nearly all that it reads
     Runner._map_syntax_check_workers = at_once
     file_utils.kind_from_path = cache(file_utils.kind_from_path)
+    Origin.__deepcopy__ = lambda origin, _seen: origin
     sys.exit(main(["ansible-lint", *sys.argv[1:]]))

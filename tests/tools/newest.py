@@ -70,7 +70,7 @@ def container() -> list[str]:
     variables = {
         "PACKAGE_PROXY": mirror.package_proxy(settings),
         "PYTHONPATH": "/packages",
-        "PYTHONDONTWRITEBYTECODE": "1",
+        "PYTHONPYCACHEPREFIX": "/tmp/compiled",  # else each of Ansible's starts compiles all of it
         "ANSIBLE_LOCAL_TEMP": "/tmp/ansible",
         "HYPOTHESIS_PROFILE": "few",
     }

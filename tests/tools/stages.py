@@ -134,6 +134,7 @@ def runtime_stage() -> list[Step]:
     return [
         Step(made, [PYTHON, "-m", "tests.tools.runtime", "venv"]),
         Step("types", [python, "-m", "mypy", "--config-file", "runtime/pyproject.toml"], needs=[made]),
+        Step("types of other new source", [python, "-m", "mypy", "--config-file", "pyproject.toml"], needs=[made]),
         Step(
             "tests and wheel",
             [python, "-m", "pytest", "--quiet", "--durations=5", "runtime/tests", *extra()],
@@ -163,7 +164,7 @@ def integration_missing() -> list[Step]:
 def integration_alone() -> list[Step]:
     others = [f"--ignore={path}" for path in (*TALK_TO_THE_LAB, STOPS_MEMBERS)]
     return [
-        pytest("modules against own servers", "-n", "3", "tests/integration", *others, *extra(), environment=servers())
+        pytest("modules against own servers", "-n", "4", "tests/integration", *others, *extra(), environment=servers())
     ]
 
 
@@ -192,6 +193,7 @@ HOSTS_ARE_UP = "e2e: new hosts"  # and with them the images and third-party file
 CONVERGED = "e2e: converge"
 TALKED = "integration: modules against the lab's servers"
 # In `make test`: what fails quickest and most often comes first. The first lane has the lab and is the longest; the others fill its waits.
+# The last one is short, and the lab's faults wait for it.
 LANES: Sequence[Sequence[Part]] = (
     (
         Part("lint", lint_quickly),
@@ -210,7 +212,7 @@ LANES: Sequence[Sequence[Part]] = (
     ),
     (
         Part("runtime", runtime_stage, after=[HOSTS_ARE_UP]),
-        Part("integration", integration_lab, after=[CONVERGED]),
         Part("molecule", lambda: molecule_stage(ci=True)),
     ),
+    (Part("integration", integration_lab, after=[CONVERGED]),),
 )
