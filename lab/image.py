@@ -175,9 +175,11 @@ def remove_all(console: Console) -> None:
     containers = output(["docker", "ps", "--all", "--quiet"]).split()
     used = set(output(["docker", "inspect", "--format", "{{.Image}}", *containers]).split()) if containers else set()
     listing = ["docker", "images", "--quiet", "--no-trunc", "--filter", f"label={LABEL}=image"]
-    images = set(output(listing).split())
+    listed = dict.fromkeys(output(listing).split())
+    images = set(listed)
     if images - used:
-        doomed = sorted(images - used)
+        # In the engine's order, the newest first: an image can't go before those that were made from it.
+        doomed = [image for image in listed if image not in used]
         run(console, ["docker", "rmi", "--force", *doomed], failure="The lab's images can't be removed.")
     if images & used:
         console.note(f"kept {count(len(images & used), 'image')} that other containers use")
