@@ -26,7 +26,7 @@ import ansible_mitogen.planner  # noqa: E402
 import ansible_mitogen.strategy  # noqa: E402
 
 sys.path.append(str(Path(__file__).resolve().parents[2]))
-from lab.inline_worker import ThriftyWorker  # noqa: E402
+from lab.inline_worker import ThriftyWorker  # noqa: E402 it is found only now
 
 ansible.plugins.strategy.WorkerProcess = ThriftyWorker
 
