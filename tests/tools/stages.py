@@ -14,7 +14,9 @@ from tests.tools.servers import built, servers
 
 PYTHON = sys.executable
 # Of the integration tests: these talk to the lab's servers, and the last one stops some of them.
-TALK_TO_THE_LAB = ["tests/integration/test_postgresql_partition.py", "tests/integration/test_rabbitmq_modules.py"]
+WITH_ITS_DATABASE = "tests/integration/test_postgresql_partition.py"
+WITH_ITS_BROKER = "tests/integration/test_rabbitmq_modules.py"
+TALK_TO_THE_LAB = [WITH_ITS_DATABASE, WITH_ITS_BROKER]
 STOPS_MEMBERS = "tests/integration/test_missing_member.py"
 
 
@@ -152,9 +154,12 @@ def integration() -> list[Step]:
     return [pytest("modules against real servers", "-n", "3", "tests/integration", *extra(), environment=servers())]
 
 
-def integration_lab() -> list[Step]:
-    """One after the other: they share the lab's servers."""
-    return [pytest("modules against the lab's servers", *TALK_TO_THE_LAB, *extra(), environment=servers())]
+def integration_database() -> list[Step]:
+    return [pytest("modules against the lab's PostgreSQL", WITH_ITS_DATABASE, *extra(), environment=servers())]
+
+
+def integration_broker() -> list[Step]:
+    return [pytest("modules against the lab's RabbitMQ", WITH_ITS_BROKER, *extra(), environment=servers())]
 
 
 def integration_missing() -> list[Step]:
@@ -191,7 +196,9 @@ STAGES: dict[str, Callable[[], list[Step]]] = {
 }
 HOSTS_ARE_UP = "e2e: new hosts"  # and with them the images and third-party files that others use
 CONVERGED = "e2e: converge"
-TALKED = "integration: modules against the lab's servers"
+# The last run that must find nothing to change. RabbitMQ's tests make for a while what site.yml would change.
+UNCHANGED = "e2e: an upgrade finds nothing due"
+TALKED = "integration: modules against the lab's RabbitMQ"
 # In `make test`: what fails quickest and most often comes first. The first lane has the lab and is the longest; the others fill its waits.
 # The last one is short, and the lab's faults wait for it.
 LANES: Sequence[Sequence[Part]] = (
@@ -214,5 +221,8 @@ LANES: Sequence[Sequence[Part]] = (
         Part("runtime", runtime_stage, after=[HOSTS_ARE_UP]),
         Part("molecule", lambda: molecule_stage(ci=True)),
     ),
-    (Part("integration", integration_lab, after=[CONVERGED]),),
+    (
+        Part("integration", integration_database, after=[CONVERGED]),
+        Part("integration", integration_broker, after=[UNCHANGED]),
+    ),
 )
