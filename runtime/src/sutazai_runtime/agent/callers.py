@@ -1,36 +1,71 @@
-"""Who calls, as the gateways say. Without consumers in their table they say nothing, and everybody may call for every tenant."""
+"""The API consumer that sent a request, and the tenants that it may act for."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from http import HTTPStatus
 
+from starlette.requests import Request
+
 from sutazai_runtime.agent.handling import Problem
 
-# Set by the gateways alone: the load balancers remove what clients send under this name. `billing;42,100-199`; no numbers stand for all tenants.
+# The gateways' unsigned header, such as `billing;42,100-199`. Without numbers, the consumer may act for all tenants.
 CONSUMER = "x-consumer-custom-id"
+# The key under which the middleware stores the caller in the ASGI scope.
+SCOPE_KEY = "sutazai.caller"
+RANGE = re.compile(r"([0-9]{1,10})(?:-([0-9]{1,10}))?")
+
+Ranges = tuple[tuple[int, int], ...]
+ALL_TENANTS: Ranges = ((1, 2**31 - 1),)
 
 
-@dataclass(frozen=True)
+def ranges_of(text: str) -> Ranges:
+    """Parses `42,100-199`, or `*` for all tenants."""
+    if text == "*":
+        return ALL_TENANTS
+    ranges = []
+    for part in text.split(","):
+        found = RANGE.fullmatch(part)
+        if not found:
+            raise Problem(HTTPStatus.UNAUTHORIZED, "the caller's identity has an invalid list of tenants")
+        ranges.append((int(found[1]), int(found[2] or found[1])))
+    return tuple(ranges)
+
+
+@dataclass
 class Caller:
+    """One object for each request."""
+
     name: str = ""
-    tenants: tuple[tuple[int, int], ...] = ()
+    tenants: Ranges = ALL_TENANTS
+    #: The claim `sub`, if the request had a JWT.
+    subject: str = ""
+    #: The tenant that the request named, for the audit line.
+    requested_tenant: int | None = None
 
     @classmethod
     def of(cls, headers: Mapping[str, str]) -> Caller:
+        """Reads the gateways' unsigned header. Request handlers use `caller_of` instead."""
         name, _, ranges = headers.get(CONSUMER, "").partition(";")
-        found = [each.partition("-") for each in ranges.split(",") if each]
-        return cls(name, tuple((int(first), int(last or first)) for first, _, last in found))
+        return cls(name, ranges_of(ranges or "*"))
 
     @property
     def usual_tenant(self) -> int:
-        """For who doesn't say for which one."""
-        return self.tenants[0][0] if self.tenants else 1
+        """The tenant of a request that names none."""
+        return self.tenants[0][0]
 
     def may(self, tenant: int) -> bool:
-        return not self.tenants or any(first <= tenant <= last for first, last in self.tenants)
+        return self.tenants == ALL_TENANTS or any(first <= tenant <= last for first, last in self.tenants)
 
     def require(self, tenant: int) -> None:
+        self.requested_tenant = tenant
         if not self.may(tenant):
             raise Problem(HTTPStatus.FORBIDDEN, f"the API consumer {self.name} has no permission for tenant {tenant}")
+
+
+def caller_of(request: Request) -> Caller:
+    """The caller that `access.Access` has verified. An app without that middleware behaves as in the mode `none`."""
+    caller: Caller | None = request.scope.get(SCOPE_KEY)
+    return caller or Caller.of(request.headers)
