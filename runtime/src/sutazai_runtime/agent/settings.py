@@ -10,16 +10,33 @@ from pydantic_settings import SettingsConfigDict
 from sutazai_runtime.core.settings import Settings
 
 
-class AgentSettings(Settings):
+class Limits(Settings):
+    """The configurable limits of a request. Each is a variable of the role agent, and docs/limits.md lists them."""
+
     model_config = SettingsConfigDict(env_prefix="SUTAZAI_AGENT_")
 
+    max_body_bytes: int = Field(1_048_576, gt=0)
+    max_json_values: int = Field(50_000, gt=0)
+    max_json_depth: int = Field(64, ge=5, le=256)
+    max_string_characters: int = Field(1_000_000, gt=0)
+    max_messages: int = Field(2048, gt=0)
+    max_message_parts: int = Field(256, gt=0)
+    max_stop_sequences: int = Field(16, gt=0)
+    max_embedding_inputs: int = Field(2048, gt=0)
+    # Workers reject more than 200 passages or 50 results, and a search without `limit` returns 5.
+    max_passages: int = Field(200, gt=0, le=200)
+    max_search_results: int = Field(50, ge=5, le=50)
+    max_history_page_tasks: int = Field(1000, gt=0)
+    max_history_page_bytes: int = Field(4_194_304, gt=0)
+
+
+class AgentSettings(Limits):
     host: str = Field("0.0.0.0", description="listen address")  # noqa: S104 a container's own network
     port: int = Field(8080, ge=0, le=65535)
     grpc_port: int = Field(9090, ge=0, le=65535, description="0 disables gRPC")
     execution: Literal["queue", "local"] = Field(
         "queue", description="queue: the workers run the tasks; local: this process runs them"
     )
-    max_body_bytes: int = Field(1_048_576, gt=0)
     wait_seconds: float = Field(30, gt=0, description="longest wait for a task's result before responding with 202")
     chat_seconds: float = Field(600, gt=0, description="timeout of chat and embedding requests")
     concurrency: int = Field(1, gt=0, description="number of concurrent tasks with local execution")

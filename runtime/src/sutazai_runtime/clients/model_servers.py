@@ -11,9 +11,22 @@ from collections import Counter
 from collections.abc import Collection, Iterator
 from urllib.parse import urlsplit
 
+from sutazai_runtime.core.errors import InvalidRequest, Refused, TooLong, Unavailable
+
 # How long an answer of the name service counts, and how long a server that didn't answer is asked only if no other can be.
 KNOWN_SECONDS = 2.0
 REST_SECONDS = 10.0
+TOO_LONG = "exceeds the context length"
+
+
+def error_for(status: int, text: str) -> Refused | Unavailable:
+    """Classifies a model server's error response: the client's mistake, a wrong configuration, or worth a retry."""
+    if TOO_LONG in text:
+        return TooLong("the prompt exceeds the model's context length. Send a shorter prompt")
+    message = f"the model server returned {status}: {text[:200]}"
+    if status in (408, 429) or status >= 500:
+        return Unavailable(message)
+    return InvalidRequest(message) if status in (400, 413, 422) else Refused(message)
 
 
 class ModelServers:

@@ -1,5 +1,8 @@
 """Why there is no answer: of a model server, or of the memory."""
 
+from collections.abc import Mapping
+from typing import Any
+
 
 class Unavailable(Exception):
     """No answer now; another attempt may have one."""
@@ -9,5 +12,27 @@ class Refused(Exception):
     """No answer, now or later."""
 
 
-class TooLong(Refused):
-    """More was said than the model can read. Agents know it by this name, with which a failed task's reason begins."""
+class InvalidRequest(Refused):
+    """The client's mistake. The task fails without a retry or a dead letter, and the agent returns 4xx."""
+
+    code = "invalid_request"
+
+
+class TooLong(InvalidRequest):
+    """The prompt exceeds the model's context length."""
+
+    code = "context_length_exceeded"
+
+
+def reason_of(error: BaseException) -> str:
+    """The `reason` in a failed task's result. A subclass of InvalidRequest gets a name that agents know."""
+    known = (kind for kind in (TooLong, InvalidRequest) if isinstance(error, kind))
+    return f"{next(known, type(error)).__name__}: {error}"
+
+
+def client_error_of(answer: Mapping[str, Any] | None) -> InvalidRequest | None:
+    """The client's mistake that failed a task, or None for every other result."""
+    if answer is None or answer.get("status") != "failed":
+        return None
+    name, _, message = str(answer.get("reason", "")).partition(": ")
+    return next((kind(message) for kind in (TooLong, InvalidRequest) if kind.__name__ == name), None)
