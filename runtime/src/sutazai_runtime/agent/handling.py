@@ -31,7 +31,7 @@ class Busy(Problem):
 
 
 # What an answer has for the platform alone: the digest of its request, and whose it is.
-INTERNAL = ("request", "tenant")
+INTERNAL = ("request", "tenant", "agent")
 
 
 @dataclass(frozen=True)
@@ -40,6 +40,12 @@ class Outcome:
 
     task_id: str
     answer: Answer | None = field(default=None)
+    tenant: int | None = None
+
+    @property
+    def url(self) -> str:
+        """Names the tenant, because another tenant of the same caller can have a task with this ID."""
+        return f"/v1/tasks/{self.task_id}" + (f"?tenant_id={self.tenant}" if self.tenant else "")
 
     def body(self) -> dict[str, Any]:
         if self.answer is None:
@@ -94,7 +100,7 @@ async def submit(service: Service, request: TaskRequest, wait_seconds: float) ->
             "asynchronous requests are not supported when SUTAZAI_AGENT_EXECUTION is local. Wait for the result instead",
         )
     task_id = await take(service, request, awaited=wait_seconds > 0)
-    answer = await service.wait(task_id, wait_seconds) if wait_seconds > 0 else None
+    answer = await service.wait(task_id, request.tenant_id, wait_seconds) if wait_seconds > 0 else None
     if answer is None and wait_seconds > 0 and not service.keeps_tasks:
         raise Problem(HTTPStatus.GATEWAY_TIMEOUT, f"the task did not finish within {wait_seconds:g} s", task_id=task_id)
     return outcome_of(task_id, request, answer)
@@ -107,15 +113,11 @@ def outcome_of(task_id: str, request: TaskRequest, answer: Answer | None) -> Out
             "this task_id is already used by a different request. Use a new task_id",
             task_id=task_id,
         )
-    return Outcome(task_id, answer)
+    return Outcome(task_id, answer, request.tenant_id)
 
 
 async def find(service: Service, task_id: str) -> Outcome:
+    """To be replaced by `lookup.find`."""
     known = parsed_id(task_id)
-    try:
-        return Outcome(known, await service.find(known))
-    # Redis and what is below it; to the client they are alike.
-    except Exception as error:
-        raise Problem(
-            HTTPStatus.SERVICE_UNAVAILABLE, f"cannot read task results from Redis: {error}", task_id=known
-        ) from error
+    tenants = await service.tenants(known)
+    return Outcome(known, await service.find(known, min(tenants)) if tenants else None)

@@ -8,6 +8,7 @@ import contextvars
 import json
 import logging
 import threading
+import time
 from collections import OrderedDict
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -21,8 +22,10 @@ from sutazai_runtime.agent.notifications import Notifications
 from sutazai_runtime.clients.broker.app import CannotPublish
 from sutazai_runtime.clients.broker.publisher import NotConfirmed, Publisher, Rejected
 from sutazai_runtime.clients.inference import answered, failed
-from sutazai_runtime.clients.state import PIECES, State, task_answer, task_pieces
+from sutazai_runtime.clients.results import delete_results, pieces_of, result_of, results_of, tenants_of
+from sutazai_runtime.clients.state import PIECES, State
 from sutazai_runtime.clients.streaming import Growing
+from sutazai_runtime.clients.task_keys import TaskKeys
 from sutazai_runtime.core import tracing
 from sutazai_runtime.core.routing import IN_ORDER, UNORDERED
 from sutazai_runtime.schemas.task import Backend, TaskRequest
@@ -64,17 +67,27 @@ class Service(Protocol):
     async def submit(self, task_id: str, request: TaskRequest, awaited: bool = True) -> None:
         """`awaited`: whether `wait` or `follow` comes next."""
 
-    async def wait(self, task_id: str, seconds: float) -> Answer | None: ...
+    async def wait(self, task_id: str, tenant: int, seconds: float) -> Answer | None: ...
 
-    async def find(self, task_id: str) -> Answer | None: ...
+    async def find(self, task_id: str, tenant: int) -> Answer | None: ...
 
-    async def forget(self, task_ids: Sequence[str]) -> None:
-        """Their answers."""
+    async def tenants(self, task_id: str) -> set[int]:
+        """The tenants that may have a result with this ID."""
 
-    def follow(self, task_id: str, seconds: float) -> AsyncIterator[str | Answer]:
+    async def forget(self, tenant: int, task_ids: Sequence[str]) -> None:
+        """Deletes the tenant's results with these IDs."""
+
+    def follow(self, task_id: str, request: TaskRequest, seconds: float) -> AsyncIterator[str | Answer]:
         """What is new of the answer's text, again and again ("" if it is quiet), then the answer itself, unless the time is up."""
 
     async def close(self) -> None: ...
+
+
+def output_for(request: TaskRequest, answer: Answer) -> str | None:
+    """The text to stream. None if the task failed, or if a different request used the task ID first."""
+    if answer["status"] == "done" and answer.get("request") == request.digest():
+        return str(answer.get("output", ""))
+    return None
 
 
 class QueueService:
@@ -92,8 +105,8 @@ class QueueService:
         self._readers = ThreadPoolExecutor(READERS, "answers")
         self._state: State | None = None
         self._lock = threading.Lock()
-        # By the answers' keys.
-        self._waiting: dict[str, list[asyncio.Future[Answer]]] = {}
+        self._waiting: dict[TaskKeys, list[asyncio.Future[Answer]]] = {}
+        # By the Redis keys that notifications name.
         self._early: OrderedDict[str, str] = OrderedDict()
         self._followed: dict[str, asyncio.Queue[tuple[str, int, str]]] = {}
         self._notifications: Notifications | None = None
@@ -113,21 +126,29 @@ class QueueService:
         # Word of an answer goes to every node of Redis, so there is none for nobody.
         channel = notifications.channel if awaited else ""
         # What was told of this id before may have been deleted since.
-        self._early.pop(task_answer(task_id), None)
+        keys = TaskKeys(task_id, request.tenant_id, submitted_at=time.time())
+        self._early.pop(keys.answer, None)
         task = IN_ORDER if request.in_order else UNORDERED
         try:
             with tracing.span("publish", SpanKind.PRODUCER, task=task, id=task_id):
-                await self._publisher.publish(task, task_id, arguments, channel, self._patience_seconds)
+                await self._publisher.publish(task, task_id, arguments, channel, self._patience_seconds, keys.headers())
         except (CannotPublish, NotConfirmed) as error:
             log.warning("cannot publish a task to RabbitMQ: %r", error)
-            kind = Overloaded if isinstance(error, Rejected) else NotTaken
-            raise kind(f"cannot queue the task: {error}") from error
+            if isinstance(error, Rejected):
+                raise Overloaded(f"cannot queue the task: {error}") from error
+            # Only the log has the other errors' text, which can name a broker's address.
+            cause = "has no queue for it" if isinstance(error, CannotPublish) else "is unavailable"
+            raise NotTaken(f"cannot queue the task: RabbitMQ {cause}") from error
 
-    async def find(self, task_id: str) -> Answer | None:
-        return await self._run(self._readers, lambda: self.state().first_of(task_answer(task_id)))
+    async def find(self, task_id: str, tenant: int) -> Answer | None:
+        return await self._run(self._readers, lambda: result_of(self.state(), TaskKeys(task_id, tenant)))
 
-    async def forget(self, task_ids: Sequence[str]) -> None:
-        await self._run(self._readers, lambda: self.state().client.delete(*map(task_answer, task_ids)))
+    async def tenants(self, task_id: str) -> set[int]:
+        return await self._run(self._readers, lambda: tenants_of(self.state(), task_id))
+
+    async def forget(self, tenant: int, task_ids: Sequence[str]) -> None:
+        tasks = [TaskKeys(task_id, tenant) for task_id in task_ids]
+        await self._run(self._readers, lambda: delete_results(self.state(), tasks))
 
     def _listen(self) -> Notifications:
         if self._notifications is None:
@@ -146,25 +167,36 @@ class QueueService:
             if key in self._followed:
                 attempt, number, text = answer.split(" ", 2)
                 self._followed[key].put_nowait((attempt, int(number), text))
-        elif key not in self._waiting:
-            self._early[key] = answer if len(answer) <= EARLY_CHARACTERS else ""
-            if len(self._early) > EARLY:
-                self._early.popitem(last=False)
+            return
+        keys = TaskKeys.of_answer(key)
+        if keys.tenant is None:
+            # From a worker of version 0.1.0. The result can be any tenant's, so each waiting tenant reads its own.
+            self._remember(key, "")
+            self._look_soon([each for each in self._waiting if each.task_id == keys.task_id])
+        elif keys not in self._waiting:
+            self._remember(key, answer if len(answer) <= EARLY_CHARACTERS else "")
         elif answer:
-            self._answer(key, json.loads(answer))
+            self._answer(keys, json.loads(answer))
         else:
-            self._look_soon(key)
+            self._look_soon([keys])
 
-    def _answer(self, key: str, answer: Answer) -> None:
-        for future in self._waiting.pop(key, []):
+    def _remember(self, key: str, answer: str) -> None:
+        self._early[key] = answer
+        if len(self._early) > EARLY:
+            self._early.popitem(last=False)
+
+    def _answer(self, keys: TaskKeys, answer: Answer) -> None:
+        for future in self._waiting.pop(keys, []):
             if not future.done():
                 future.set_result(answer)
 
-    async def wait(self, task_id: str, seconds: float) -> Answer | None:
-        key, future = task_answer(task_id), asyncio.get_running_loop().create_future()
-        self._waiting.setdefault(key, []).append(future)
-        if key in self._early:
-            self._told(key, self._early.pop(key))
+    async def wait(self, task_id: str, tenant: int, seconds: float) -> Answer | None:
+        keys, future = TaskKeys(task_id, tenant), asyncio.get_running_loop().create_future()
+        self._waiting.setdefault(keys, []).append(future)
+        if keys.answer in self._early:
+            self._told(keys.answer, self._early.pop(keys.answer))
+        elif keys.shared_answer in self._early:
+            self._look_soon([keys])
         if self._poller is None or self._poller.done():
             # For all who wait, so in nobody's trace.
             self._poller = asyncio.create_task(self._poll(), context=contextvars.Context())
@@ -174,17 +206,18 @@ class QueueService:
             return None
         finally:
             # Who goes is looked for no more.
-            others = self._waiting.get(key, [])
+            others = self._waiting.get(keys, [])
             if future in others:
                 others.remove(future)
             if not others:
-                self._waiting.pop(key, None)
+                self._waiting.pop(keys, None)
 
-    async def follow(self, task_id: str, seconds: float) -> AsyncIterator[str | Answer]:
+    async def follow(self, task_id: str, request: TaskRequest, seconds: float) -> AsyncIterator[str | Answer]:
         """Raises Diverged if what was passed on can't be gone on with."""
-        key, text = task_pieces(task_id), Growing()
-        told = self._followed[key] = asyncio.Queue()
-        whole = asyncio.create_task(self.wait(task_id, seconds))
+        keys, text = TaskKeys(task_id, request.tenant_id), Growing()
+        # The shared key is for workers of version 0.1.0. `pieces_of` explains why it cannot have another tenant's text.
+        told = self._followed[keys.pieces] = self._followed[keys.shared_pieces] = asyncio.Queue()
+        whole = asyncio.create_task(self.wait(task_id, request.tenant_id, seconds))
         try:
             while not whole.done():
                 piece = asyncio.create_task(told.get())
@@ -194,14 +227,15 @@ class QueueService:
                 elif not whole.done():
                     # Something is missing, or it is so quiet that it may be.
                     with contextlib.suppress(RedisError, OSError):
-                        text.replace(await self._run(self._readers, lambda: self.state().pieces(task_id)))
+                        text.replace(await self._run(self._readers, lambda: pieces_of(self.state(), keys)))
                     yield text.news()
             answer = whole.result()
             if answer is not None:
-                yield text.news(str(answer.get("output", "")) if answer["status"] == "done" else None)
+                yield text.news(output_for(request, answer))
                 yield answer
         finally:
-            self._followed.pop(key, None)  # a request that a gateway sent twice follows the same
+            for key in (keys.pieces, keys.shared_pieces):
+                self._followed.pop(key, None)  # a request that a gateway sent twice follows the same
             whole.cancel()
 
     async def _poll(self) -> None:
@@ -216,23 +250,23 @@ class QueueService:
                 else min(2 * self._pause, LONGEST_PAUSE_SECONDS)
             )
 
-    def _look_soon(self, key: str) -> None:
-        looking = asyncio.create_task(self._look([key]), context=contextvars.Context())
+    def _look_soon(self, tasks: list[TaskKeys]) -> None:
+        looking = asyncio.create_task(self._look(tasks), context=contextvars.Context())
         self._looking.add(looking)
         looking.add_done_callback(self._looking.discard)
 
-    async def _look(self, keys: list[str]) -> int | None:
+    async def _look(self, tasks: list[TaskKeys]) -> int | None:
         """How many answers were found that nobody has told of meanwhile; None if Redis couldn't be asked."""
-        if not keys:
+        if not tasks:
             return 0
         try:
-            answers = await self._run(self._readers, lambda: self.state().first_of_all({key: key for key in keys}))
+            answers = await self._run(self._readers, lambda: results_of(self.state(), tasks))
         except (RedisError, OSError) as error:
             log.warning("cannot read task results from Redis: %r", error)
             return None
         untold = answers.keys() & self._waiting.keys()
-        for key in untold:
-            self._answer(key, answers[key])
+        for keys in untold:
+            self._answer(keys, answers[keys])
         return len(untold)
 
     async def _run(self, threads: ThreadPoolExecutor, call: Callable[[], T]) -> T:
@@ -262,16 +296,16 @@ class LocalService:
     def __init__(self, backend: Backend, concurrency: int, max_waiting: int) -> None:
         self._backend, self._most = backend, concurrency + max_waiting
         self._threads = ThreadPoolExecutor(concurrency, "inference")
-        self._tasks: OrderedDict[str, asyncio.Future[Answer]] = OrderedDict()
+        self._tasks: OrderedDict[tuple[str, int], asyncio.Future[Answer]] = OrderedDict()
         self._unfinished = 0
 
     async def submit(self, task_id: str, request: TaskRequest, awaited: bool = True) -> None:
-        if task_id in self._tasks:
+        if (task_id, request.tenant_id) in self._tasks:
             return
         if self._unfinished >= self._most:
             raise Overloaded(f"this agent is at its limit of {self._unfinished} unfinished tasks")
         self._unfinished += 1
-        self._tasks[task_id] = asyncio.ensure_future(self._work(request))
+        self._tasks[task_id, request.tenant_id] = asyncio.ensure_future(self._work(request))
         while len(self._tasks) > REMEMBERED and next(iter(self._tasks.values())).done():
             self._tasks.popitem(last=False)
 
@@ -287,8 +321,8 @@ class LocalService:
         finally:
             self._unfinished -= 1
 
-    async def wait(self, task_id: str, seconds: float) -> Answer | None:
-        task = self._tasks.get(task_id)
+    async def wait(self, task_id: str, tenant: int, seconds: float) -> Answer | None:
+        task = self._tasks.get((task_id, tenant))
         if task is None:
             return None
         try:
@@ -297,19 +331,22 @@ class LocalService:
         except TimeoutError:
             return None
 
-    async def find(self, task_id: str) -> Answer | None:
-        task = self._tasks.get(task_id)
+    async def find(self, task_id: str, tenant: int) -> Answer | None:
+        task = self._tasks.get((task_id, tenant))
         return task.result() if task is not None and task.done() else None
 
-    async def forget(self, task_ids: Sequence[str]) -> None:
-        for task_id in task_ids:
-            self._tasks.pop(task_id, None)
+    async def tenants(self, task_id: str) -> set[int]:
+        return {tenant for each, tenant in self._tasks if each == task_id}
 
-    async def follow(self, task_id: str, seconds: float) -> AsyncIterator[str | Answer]:
+    async def forget(self, tenant: int, task_ids: Sequence[str]) -> None:
+        for task_id in task_ids:
+            self._tasks.pop((task_id, tenant), None)
+
+    async def follow(self, task_id: str, request: TaskRequest, seconds: float) -> AsyncIterator[str | Answer]:
         """In one piece: this process doesn't tell how far it is."""
-        answer = await self.wait(task_id, seconds)
+        answer = await self.wait(task_id, request.tenant_id, seconds)
         if answer is not None:
-            yield str(answer.get("output", ""))
+            yield output_for(request, answer) or ""
             yield answer
 
     async def close(self) -> None:

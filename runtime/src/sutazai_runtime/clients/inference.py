@@ -180,14 +180,21 @@ def answered(
         "answered_at": time.time(),
         "request": request.digest(),
         "tenant": request.tenant_id,
+        "agent": request.agent_id,
     }
 
 
 def failed(request: TaskRequest, reason: str) -> dict[str, Any]:
-    return {"status": "failed", "reason": reason, "request": request.digest(), "tenant": request.tenant_id}
+    return {
+        "status": "failed",
+        "reason": reason,
+        "request": request.digest(),
+        "tenant": request.tenant_id,
+        "agent": request.agent_id,
+    }
 
 
-# One task, one answer ----------------------------------------------------------------------------
+# For users' own tasks. These functions use the keys without a tenant ----------------------------
 
 
 def answer_once(

@@ -50,8 +50,12 @@ def _key(kind: str, name: str, what: str) -> str:
     return f"{kind}:{{{name}}}:{what}"
 
 
-def agent_state(agent_id: str) -> str:
-    return _key("agent", agent_id, "state")
+def _of_tenant(tenant: int | None, what: str) -> str:
+    return what if tenant is None else f"{tenant}:{what}"
+
+
+def agent_state(agent_id: str, tenant: int | None = None) -> str:
+    return _key("agent", agent_id, _of_tenant(tenant, "state"))
 
 
 def session_data(session_id: str) -> str:
@@ -66,12 +70,17 @@ def metrics(service: str, metric_name: str) -> str:
     return _key("metrics", service, metric_name)
 
 
-def task_answer(task_id: str) -> str:
-    return _key("task", task_id, "answer")
+def task_answer(task_id: str, tenant: int | None = None) -> str:
+    return _key("task", task_id, _of_tenant(tenant, "answer"))
 
 
-def task_pieces(task_id: str) -> str:
-    return _key("task", task_id, PIECES)
+def task_pieces(task_id: str, tenant: int | None = None) -> str:
+    return _key("task", task_id, _of_tenant(tenant, PIECES))
+
+
+def task_tenants(task_id: str) -> str:
+    """The set of the tenants that have used this task ID."""
+    return _key("task", task_id, "tenants")
 
 
 # Seconds after which what nobody has written again is forgotten; None is never.
@@ -228,8 +237,25 @@ class State:
     def __init__(self, client: Client) -> None:
         self.client = client
 
-    def _run(self, command: list[Any]) -> Any:
+    def run(self, command: list[Any]) -> Any:
         return again_after_a_move(self.client, lambda: self.client.execute_command(*command))  # type: ignore[no-untyped-call]  # redis-py has no types here
+
+    def run_all(self, commands: list[list[Any]]) -> list[Any]:
+        """The responses to commands with one key each, from one round trip. A WRONGTYPE error is returned in its place."""
+
+        def send() -> list[Any]:
+            if isinstance(self.client, SentinelClient):
+                return self.client.execute_all(commands)
+            with self.client.pipeline() as pipeline:  # type: ignore[no-untyped-call]  # redis-py has no types here
+                for command in commands:
+                    pipeline.execute_command(*command)
+                return cast("list[Any]", pipeline.execute(raise_on_error=False))
+
+        responses = again_after_a_move(self.client, send) if commands else []
+        for response in responses:
+            if isinstance(response, Exception) and not str(response).startswith("WRONGTYPE"):
+                raise response
+        return responses
 
     def read(self, key: str) -> Document | None:
         found = cast(
@@ -243,7 +269,7 @@ class State:
     def put(self, key: str, value: Value, based_on: int, ttl_seconds: int | None = None) -> Document | None:
         """Write unless the document has another version than the one that this is based on (0: there is none); then None."""
         command = put_command(key, value, based_on, ttl_seconds)
-        version = cast(int, self._run(command))
+        version = cast(int, self.run(command))
         return Document(version, value) if version else None
 
     def update(self, key: str, change: Callable[[Value], Value], ttl_seconds: int | None = None) -> Document:
@@ -263,21 +289,23 @@ class State:
         command = first_command(key, value, channel, ttl_seconds)
         if channel and isinstance(self.client, SentinelClient):
             # Listeners are told by a second command, after the replicas have the value.
-            found = self._run(first_command(key, value, "", ttl_seconds))
-            self._run(command)
+            found = self.run(first_command(key, value, "", ttl_seconds))
+            self.run(command)
         else:
-            found = self._run(command)
+            found = self.run(command)
         return cast(Value, json.loads(cast(str, found))) if found else value
 
-    def add_piece(self, task_id: str, attempt: str, number: int, text: str, channel: str) -> None:
+    def add_piece(
+        self, task_id: str, attempt: str, number: int, text: str, channel: str, tenant: int | None = None
+    ) -> None:
         """Of an answer that isn't whole yet."""
         arguments = [attempt, str(number), text, str(PIECES_SECONDS), channel]
-        key = task_pieces(task_id)
+        key = task_pieces(task_id, tenant)
         again_after_a_move(self.client, lambda: self.client.eval(_PIECE, 1, key, *arguments))
 
-    def pieces(self, task_id: str) -> list[str]:
+    def pieces(self, task_id: str, tenant: int | None = None) -> list[str]:
         """The latest attempt, and its pieces."""
-        found = again_after_a_move(self.client, lambda: self.client.lrange(task_pieces(task_id), 0, -1))
+        found = again_after_a_move(self.client, lambda: self.client.lrange(task_pieces(task_id, tenant), 0, -1))
         return cast("list[str]", found)
 
     def first_of(self, key: str) -> Value | None:
@@ -286,22 +314,9 @@ class State:
 
     def first_of_all(self, keys: Mapping[str, str]) -> dict[str, Value]:
         """Those of many keys that are there, asked for in one round; the keys have names of the caller's."""
-
-        def read() -> list[str | None]:
-            if isinstance(self.client, SentinelClient):
-                return cast("list[str | None]", self.client.mget(list(keys.values()))) if keys else []
-            with self.client.pipeline() as pipeline:  # type: ignore[no-untyped-call]  # redis-py has no types here
-                for key in keys.values():
-                    pipeline.get(key)
-                responses = pipeline.execute(raise_on_error=False)
-            for response in responses:
-                if isinstance(response, Exception) and not str(response).startswith("WRONGTYPE"):
-                    raise response
-            # As with MGET, a key of another type counts as missing. Otherwise it would block the other keys forever.
-            return [None if isinstance(response, Exception) else response for response in responses]
-
-        found = zip(keys, again_after_a_move(self.client, read))
-        return {name: json.loads(text) for name, text in found if text is not None}
+        found = zip(keys, self.run_all([["GET", key] for key in keys.values()]), strict=True)
+        # A key of another type counts as missing. Otherwise it would block the other keys forever.
+        return {name: json.loads(text) for name, text in found if isinstance(text, str)}
 
     def follow(self, key: str, seconds: float, poll_seconds: float = 1.0) -> Iterator[Document]:
         """The document as it is, then each newer one that is seen, for so many seconds. Versions only grow; some may be left out.

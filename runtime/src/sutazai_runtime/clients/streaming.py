@@ -21,8 +21,8 @@ log = logging.getLogger(__name__)
 class Pieces:
     """Tells a growing text, and keeps it for who hasn't heard all of it."""
 
-    def __init__(self, state: State, task_id: str, channel: str) -> None:
-        self._state, self._task_id, self._channel = state, task_id, channel
+    def __init__(self, state: State, task_id: str, channel: str, tenant: int | None = None) -> None:
+        self._state, self._task_id, self._channel, self._tenant = state, task_id, channel, tenant
         # A task that is done once more begins anew.
         self._attempt, self._number = uuid.uuid4().hex[:8], 0
         self._text, self._told_at, self._silent = "", 0.0, False
@@ -46,7 +46,7 @@ class Pieces:
             text, self._text = self._text, ""
             self._number, self._told_at = self._number + 1, time.monotonic()
             try:
-                self._state.add_piece(self._task_id, self._attempt, self._number, text, self._channel)
+                self._state.add_piece(self._task_id, self._attempt, self._number, text, self._channel, self._tenant)
             except RedisError as error:
                 # The answer itself will have it all.
                 log.warning(

@@ -1,120 +1,125 @@
-"""Answers to many tasks, written in one round to Redis: what is asked for one by one costs a journey each."""
+"""Stores task results in Redis and notifies the waiting agents. The first result of a task is kept."""
 
 from __future__ import annotations
 
-import functools
 import json
-import logging
-from collections import OrderedDict
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, replace
 from typing import Any, cast
 
-from redis.exceptions import RedisError, ResponseError
+from redis.cluster import RedisCluster
+from redis.exceptions import ResponseError
 
 from sutazai_runtime.clients.sentinel import SentinelClient
-from sutazai_runtime.clients.state import (
-    State,
-    again_after_a_move,
-    agent_state,
-    first_command,
-    put_command,
-    task_answer,
-)
+from sutazai_runtime.clients.state import State, again_after_a_move, first_command, ttl_of
+from sutazai_runtime.clients.task_keys import TaskKeys
 
-# Agents whose documents are known here.
-REMEMBERED = 10_000
-# Somebody else has put something of another type there.
+Commands = list[list[Any]]
+
+# The key holds a value of another type, so a retry cannot succeed.
 LASTING = "WRONGTYPE"
-# Its place in EVAL script 1 key.
-KEY = 3
-
-log = logging.getLogger(__name__)
+# A script, so that the set never exists without an expiry.
+ADD_TENANT = "redis.call('SADD', KEYS[1], ARGV[1]) return redis.call('EXPIRE', KEYS[1], ARGV[2])"
 
 
 @dataclass(frozen=True)
 class Answer:
-    task_id: str
+    keys: TaskKeys
     value: Mapping[str, Any]
-    channel: str  # of who waits for it
-    agent_id: str = ""  # whose last task it is
+    channel: str  # of the agent that waits for the result
+    is_last_task: bool = False  # whether to note the task in the AI agent's state
+
+    def command(self, channel: str) -> list[Any]:
+        return first_command(self.keys.answer if self.keys.scoped else self.keys.shared_answer, self.value, channel)
 
 
 @dataclass(frozen=True)
 class Written:
-    refused: set[str]  # tasks whose answers Redis will never take
-    earlier: dict[str, Mapping[str, Any]]  # answers that were there before, and stay
+    refused: set[TaskKeys]  # tasks whose results Redis will never accept
+    earlier: dict[TaskKeys, Mapping[str, Any]]  # results that were already stored, and are kept
 
 
 class Answers:
+    """Writes the results of many tasks in one round trip. The caller repeats a write that fails."""
+
     def __init__(self, state: State) -> None:
         self._state = state
-        # An agent's tasks are done here and nowhere else, mostly: what was written last is still there.
-        self._documents: OrderedDict[str, tuple[int, dict[str, Any]]] = OrderedDict()
         self._failed = False  # the last round
 
     def write(self, answers: Sequence[Answer]) -> Written:
-        """Of each task the first answer stays. Harmless when it is repeated, as after an error on the way."""
-        # With Sentinel, listeners are told in a second round, after the replicas have the answers.
-        tell_later = isinstance(self._state.client, SentinelClient)
-        commands = [
-            first_command(task_answer(answer.task_id), answer.value, "" if tell_later else answer.channel)
-            for answer in answers
-        ]
-        # One update for each agent: the last one.
-        latest = {answer.agent_id: answer.task_id for answer in answers if answer.agent_id}
-        changed = {}
-        for agent, task in latest.items():
-            version, known = self._documents.get(agent, (0, {}))
-            changed[agent] = {**known, "last_task": task}
-            commands.append(put_command(agent_state(agent), changed[agent], version))
-        found = self._run(commands)
-        if tell_later and (awaited := [answer for answer in answers if answer.channel]):
-            self._run([first_command(task_answer(each.task_id), each.value, each.channel) for each in awaited])
-        for (agent, value), version in zip(changed.items(), found[len(answers) :], strict=True):
-            if isinstance(version, ResponseError):
-                log.warning("cannot write the state of the agent %s to Redis: %s", agent, version)
-                continue
-            if not version:
-                document = self._state.update(agent_state(agent), functools.partial(dict, last_task=latest[agent]))
-                version, value = document.version, document.value
-            self._documents[agent] = int(version), value
-            self._documents.move_to_end(agent)
-        while len(self._documents) > REMEMBERED:
-            self._documents.popitem(last=False)
-        there = {answer.task_id: each for answer, each in zip(answers, found) if each}
-        refused = {task_id for task_id, each in there.items() if isinstance(each, ResponseError)}
-        return Written(
-            refused, {task_id: json.loads(each) for task_id, each in there.items() if task_id not in refused}
-        )
+        return _write(self._state, answers, self._run)
 
-    def _send(self, commands: list[list[object]]) -> list[Any]:
+    def _run(self, commands: Commands) -> list[Any]:
         client = self._state.client
         if isinstance(client, SentinelClient):
-            return client.execute_all(commands)
+            return self._state.run_all(commands)
+        found = again_after_a_move(client, lambda: self._send(client, commands))
+        for each in found:
+            if isinstance(each, Exception) and not str(each).startswith(LASTING):
+                raise each
+        self._failed = False
+        return found
+
+    def _send(self, client: RedisCluster, commands: Commands) -> list[Any]:
         if self._failed:
             client.nodes_manager.initialize()  # slots may have other masters now
         self._failed = True
         with client.pipeline() as pipeline:  # type: ignore[no-untyped-call]  # redis-py has no types here
             for command in commands:
-                # Otherwise redis-py (8.1) asks one node for the key of each script, a journey each, and goes on asking it when it is dead.
-                node = client.get_node_from_key(command[KEY])  # type: ignore[no-untyped-call]  # redis-py has no types here
+                # Otherwise redis-py (8.1) queries one node for the key of each script, even if that node is down.
+                node = client.get_node_from_key(command[3 if command[0] == "EVAL" else 1])  # type: ignore[no-untyped-call]  # redis-py has no types here
                 pipeline.execute_command(*command, target_nodes=node)
             return cast("list[Any]", pipeline.execute(raise_on_error=False))
 
-    def _run(self, commands: list[list[object]]) -> list[Any]:
-        def run() -> list[Any]:
-            found = self._send(commands)
-            for each in found:
-                # What is said of one key, and will be said again, is no reason to keep the others waiting.
-                if isinstance(each, Exception) and not str(each).startswith(LASTING):
-                    raise each
-            self._failed = False
-            return found
 
-        try:
-            return again_after_a_move(self._state.client, run)
-        except RedisError:
-            # Some may have been written.
-            self._documents.clear()
-            raise
+def write_one(state: State, answer: Answer) -> Mapping[str, Any]:
+    """Returns the result that is kept. Waits for a failover to finish, so that the model does not have to run again."""
+
+    def one_by_one(commands: Commands) -> list[Any]:
+        return [state.run(command) for command in commands]
+
+    # Redis Cluster's pipelines give up too early for that.
+    written = _write(state, [answer], state.run_all if isinstance(state.client, SentinelClient) else one_by_one)
+    if written.refused:
+        raise ResponseError(f"{LASTING} the result's Redis key holds a value of another type")
+    return written.earlier.get(answer.keys, answer.value)
+
+
+def _write(state: State, answers: Sequence[Answer], run: Callable[[Commands], list[Any]]) -> Written:
+    # With Sentinel, agents are notified in a second round, after the replicas have the results.
+    notify_later = isinstance(state.client, SentinelClient)
+    # The tenant is listed before its result exists, so that a reader who was notified finds both.
+    before = _index_commands(answers)
+    commands = [answer.command("" if notify_later else answer.channel) for answer in answers]
+    found = run([*before, *commands, *_state_commands(answers)])[len(before) :]
+    if notify_later:
+        run([answer.command(answer.channel) for answer in answers if answer.channel])
+    written, displaced = Written(set(), {}), []
+    for answer, before_it in zip(answers, found):
+        if isinstance(before_it, ResponseError):
+            written.refused.add(answer.keys)
+        elif before_it:
+            earlier = json.loads(before_it)
+            if answer.keys.scoped or answer.keys.owns(earlier):
+                written.earlier[answer.keys] = earlier
+            elif answer.keys.tenant is not None:
+                displaced.append(answer)
+    # Another tenant has the shared key, so these results go to their own tenants' keys.
+    for answer in displaced:
+        again = _write(state, [Answer(replace(answer.keys, scoped=True), answer.value, "")], run)
+        written.refused.update(answer.keys for _ in again.refused)
+        written.earlier.update((answer.keys, earlier) for earlier in again.earlier.values())
+    return written
+
+
+def _index_commands(answers: Sequence[Answer]) -> Commands:
+    scoped = (answer.keys for answer in answers if answer.keys.scoped)
+    return [["EVAL", ADD_TENANT, 1, keys.tenants, keys.tenant, ttl_of(keys.answer)] for keys in scoped]
+
+
+def _state_commands(answers: Sequence[Answer]) -> Commands:
+    """One command for each AI agent. The state expires together with the result that it names."""
+    latest = {each.keys.agent_state: each.keys for each in answers if each.is_last_task and each.keys.agent_id}
+    return [
+        ["SET", key, json.dumps({"last_task": keys.task_id}), "EX", ttl_of(keys.answer)] for key, keys in latest.items()
+    ]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+from collections.abc import Mapping
 from typing import Any
 
 from celery import Celery, Task
@@ -14,9 +15,11 @@ from redis.exceptions import RedisError
 
 from sutazai_runtime.clients import state as shared
 from sutazai_runtime.clients.broker.recorder import record_now
-from sutazai_runtime.clients.inference import answer_once, backend_of, fail_once
+from sutazai_runtime.clients.inference import answered, backend_of, failed
 from sutazai_runtime.clients.memory.passages import memory_of
+from sutazai_runtime.clients.results import results_of
 from sutazai_runtime.clients.streaming import Pieces
+from sutazai_runtime.clients.task_keys import TaskKeys
 from sutazai_runtime.core import tracing
 from sutazai_runtime.core.errors import Unavailable
 from sutazai_runtime.core.routing import HEALTH, IN_ORDER, UNORDERED, TaskSettings
@@ -26,6 +29,7 @@ from sutazai_runtime.schemas.embedding import EmbeddingRequest
 from sutazai_runtime.schemas.history import row_of
 from sutazai_runtime.schemas.memory import ForgetRequest, RecallRequest, SearchRequest, StoreRequest
 from sutazai_runtime.schemas.task import Backend, TaskRequest
+from sutazai_runtime.worker.answers import Answer, write_one
 
 log = get_task_logger(__name__)
 # Each by an argument that the others don't have.
@@ -79,7 +83,7 @@ class Tools:
     def backend(self) -> Backend:
         return backend_of(self._inference, memory_of(self._memory))
 
-    def record(self, app: Celery, task_id: str, request: TaskRequest, answer: dict[str, Any]) -> None:
+    def record(self, app: Celery, task_id: str, request: TaskRequest, answer: Mapping[str, Any]) -> None:
         """For the history, if there is one."""
         row = (
             row_of(task_id, request, answer, tracing.traceparent(trace.get_current_span()))
@@ -106,7 +110,7 @@ def register(app: Celery, settings: TaskSettings, tools: Tools) -> None:
     class Inference(Task):  # type: ignore[misc]  # Celery has no types
         """Repeated with growing pauses while something it needs is away."""
 
-        autoretry_for = (Unavailable, RedisError, shared.Conflict)
+        autoretry_for = (Unavailable, RedisError)
         max_retries = settings.retries
         retry_backoff = 1
         retry_backoff_max = settings.longest_pause_seconds
@@ -114,7 +118,8 @@ def register(app: Celery, settings: TaskSettings, tools: Tools) -> None:
 
         def on_failure(self, exc: Exception, task_id: str, args: object, kwargs: dict[str, Any], einfo: object) -> None:
             request, reason = request_of(kwargs), f"{type(exc).__name__}: {exc}"
-            answer = fail_once(tools.state, task_id, request, reason, who_waits(self.request))
+            keys = TaskKeys.of(task_id, self.request, request)
+            answer = write_one(tools.state, Answer(keys, failed(request, reason), who_waits(self.request)))
             try:
                 tools.record(app, task_id, request, answer)
             except Unavailable as error:
@@ -123,8 +128,12 @@ def register(app: Celery, settings: TaskSettings, tools: Tools) -> None:
     def infer(task: Task, **request: Any) -> None:
         with tracing.span("work", SpanKind.CONSUMER, task=task.name, id=task.request.id):
             task_id, channel = task.request.id, who_waits(task.request)
-            pieces, asked = Pieces(tools.state, task_id, channel), request_of(request)
-            answer = answer_once(tools.state, tools.backend, task_id, asked, channel, pieces.add)
+            asked = request_of(request)
+            keys = TaskKeys.of(task_id, task.request, asked)
+            pieces = Pieces(tools.state, task_id, channel, keys.tenant if keys.scoped else None)
+            earlier = results_of(tools.state, [keys]).get(keys)
+            value = earlier or answered(tools.backend, asked, pieces.add)
+            answer = write_one(tools.state, Answer(keys, value, channel, is_last_task=not earlier))
             # If that fails, the task is tried again, and finds its answer.
             tools.record(app, task_id, asked, answer)
 

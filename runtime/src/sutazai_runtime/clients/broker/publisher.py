@@ -43,7 +43,7 @@ class Sending:
 
 
 def message_of(
-    app: Celery, task: str, task_id: str, arguments: Mapping[str, Any], reply_to: str
+    app: Celery, task: str, task_id: str, arguments: Mapping[str, Any], reply_to: str, more_headers: Mapping[str, Any]
 ) -> tuple[Message, Any]:
     """As Celery sends it, and the queue that it goes to."""
     route = app.amqp.router.route({}, task, (), arguments)
@@ -56,7 +56,7 @@ def message_of(
         text,
         content_type=content_type,
         content_encoding=encoding,
-        application_headers={**headers, **tracing.passed_on()},
+        application_headers={**headers, **more_headers, **tracing.passed_on()},
         delivery_mode=2,
         priority=route["priority"],
         **properties,
@@ -83,10 +83,16 @@ class Publisher(BrokerConnection):
         self._thread.start()
 
     async def publish(
-        self, task: str, task_id: str, arguments: Mapping[str, Any], reply_to: str, patience_seconds: float
+        self,
+        task: str,
+        task_id: str,
+        arguments: Mapping[str, Any],
+        reply_to: str,
+        patience_seconds: float,
+        headers: Mapping[str, Any] | None = None,
     ) -> None:
         """Returns when the broker has the task."""
-        message, queue = message_of(self._app, task, task_id, arguments, reply_to)
+        message, queue = message_of(self._app, task, task_id, arguments, reply_to, headers or {})
         sending = Sending(message, queue.exchange.name, queue.routing_key, self._loop.create_future())
         self._waiting.append(sending)
         self.wake()
