@@ -161,7 +161,10 @@ class Imitated:
                 records.pop(key, None)
         if verb == "get":
             start = body.get("offset", 0)
-            wanted = body["ids"] if "ids" in body else list(records)[start : start + body["limit"]]
+            if "where" in body:
+                wanted = [key for key, each in records.items() if body["where"].items() <= (each[2] or {}).items()]
+            else:
+                wanted = body["ids"] if "ids" in body else list(records)[start : start + body["limit"]]
             found = [key for key in wanted if key in records]
             columns = {name: [records[key][at] for key in found] for at, name in enumerate(fields)}
             return 200, {"ids": found} | {

@@ -70,6 +70,7 @@ class BrokerSettings(Settings):
     tls: bool = True
     ca_file: Path = Path("/etc/sutazai/pki/ca.crt")
     server_name: str = Field("rabbitmq.service.consul", description="name to verify in each node's certificate")
+    dead_letters: str = Field("dead-letters", description="the dead-letter queue, for erasures; empty if there is none")
 
 
 class HistorySettings(Settings):

@@ -17,6 +17,8 @@ from sutazai_runtime.core.errors import Refused, Unavailable
 API = "/api/v2/tenants/default_tenant/databases/default_database/collections"
 # Of records, in one request.
 PAGE = 200
+# More than a shard can hold. Between two pages, a concurrent deletion would shift a collection out of the list.
+LISTED = 1_000_000
 PAUSE_SECONDS = 0.25
 # What HAProxy says in front of a server that is away.
 AWAY = (502, 503, 504)
@@ -74,7 +76,7 @@ class Server:
 
     def collections(self) -> list[Collection]:
         found: list[Collection] = []
-        while page := self.ask("GET", f"?limit={PAGE}&offset={len(found)}"):
+        while page := self.ask("GET", f"?limit={LISTED}&offset={len(found)}"):
             found += map(self._collection, page)
         return found
 
@@ -147,6 +149,10 @@ class Collection:
             found.update(page)
             offset += len(page)
         return found
+
+    def ids_with(self, field: str, value: str) -> list[str]:
+        """The IDs of the records whose metadata has this value."""
+        return list(self.server.ask("POST", f"/{self.id}/get", {"where": {field: value}, "include": []})["ids"])
 
     def remove(self, ids: Some[str]) -> None:
         every = sorted(ids)

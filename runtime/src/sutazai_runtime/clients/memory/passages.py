@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import time
 from collections.abc import Mapping, Sequence
 
@@ -15,11 +16,12 @@ from sutazai_runtime.schemas.task import Found
 ATTEMPTS = 5
 CONFIGURATION = {"hnsw": {"space": "cosine"}}
 STORED_AT = "stored_at"
+STORED_BY = "task_id"
 
 
 def collection_name(tenant_id: int, agent_id: str) -> str:
-    """Chroma's names have no colons. Each agent has another name, so _ can't stand for two things."""
-    return f"{tenant_id}-{agent_id.replace('_', '_u').replace(':', '_c')}-passages"
+    """Chroma rejects names with a colon or two consecutive dots. The escapes keep different agent IDs apart."""
+    return f"{tenant_id}-{agent_id.replace('_', '_u').replace(':', '_c').replace('..', '._d')}-passages"
 
 
 class Memory:
@@ -27,12 +29,18 @@ class Memory:
         self._shards = shards
 
     def store(
-        self, tenant_id: int, agent_id: str, texts: Mapping[str, str], vectors: Sequence[Sequence[float]], model: str
+        self,
+        tenant_id: int,
+        agent_id: str,
+        texts: Mapping[str, str],
+        vectors: Sequence[Sequence[float]],
+        model: str,
+        task_id: str = "",
     ) -> None:
         """Texts by their ids, which replace what had the same id."""
         name, now = collection_name(tenant_id, agent_id), time.time()
         records = [
-            Record(key, vector, text, {STORED_AT: now})
+            Record(key, vector, text, {STORED_AT: now, STORED_BY: task_id})
             for (key, text), vector in zip(texts.items(), vectors, strict=True)
         ]
         for _attempt in range(ATTEMPTS):
@@ -69,6 +77,14 @@ class Memory:
         name = collection_name(tenant_id, agent_id)
         while there := self._shards.home(name).collection(name + COPY) or self._shards.find(name):
             there.delete()
+
+    def forget_task(self, tenant_id: int, agent_id: str, task_id: str) -> None:
+        """Deletes the passages that this task stored and no later task replaced."""
+        name = collection_name(tenant_id, agent_id)
+        for there in (self._shards.find(name), self._shards.home(name).collection(name + COPY)):
+            if there:
+                with contextlib.suppress(Gone):
+                    there.remove(there.ids_with(STORED_BY, task_id))
 
 
 def _same_model(there: Collection, model: str) -> None:
