@@ -34,11 +34,14 @@ class Recorded:
             raise self.error
         self.submitted.append((task_id, request))
 
-    async def wait(self, task_id, seconds):
+    async def wait(self, task_id, tenant, seconds):
         self.waited.append(seconds)
         return self.answer
 
-    async def find(self, task_id):
+    async def tenants(self, task_id):
+        return {self.answer.get("tenant", 42)} if await self.find(task_id, 42) else set()
+
+    async def find(self, task_id, tenant):
         if self.error:
             raise self.error
         return self.answer
@@ -93,7 +96,7 @@ def test_who_does_not_wait_is_told_where_the_answer_will_be():
     assert answer.status_code == 202
     body = answer.json()
     assert body["status"] == "pending"
-    assert answer.headers["location"] == body["url"] == f"/v1/tasks/{body['task_id']}"
+    assert answer.headers["location"] == body["url"] == f"/v1/tasks/{body['task_id']}?tenant_id=42"
     assert service.waited == []
 
 
@@ -122,7 +125,7 @@ def wrong(answer, status, said):
         (b"", 400, "the request body is not valid JSON"),
         (b"{", 400, "the request body is not valid JSON"),
         (b"\xff\xfe", 400, "the request body is not valid JSON"),
-        (b"[" * 999, 400, "the request body is not valid JSON"),
+        (b"[" * 400 + b"]" * 400, 400, "nested deeper than the limit of 64 levels"),
         (b"[]", 422, "body: "),
         (b"null", 422, "body: "),
         (b'{"tenant_id": 1, "prompt": "x"}', 422, "agent_id: Field required"),
@@ -188,7 +191,7 @@ def test_an_answer_is_found_later():
     assert (pending.status_code, pending.json()["status"]) == (200, "pending")
     assert ask(Recorded({"status": "failed", "reason": "x"}), "GET", path).json()["status"] == "failed"
     wrong(ask(Recorded(), "GET", "/v1/tasks/seven"), 404, "it must be a UUID")
-    wrong(ask(Recorded(error=OSError("away")), "GET", path), 503, "cannot read task results from Redis: away")
+    wrong(ask(Recorded(error=OSError("away")), "GET", path), 503, "cannot read task results from Redis")
 
 
 def test_other_paths_and_methods_are_problems_too():
@@ -196,6 +199,10 @@ def test_other_paths_and_methods_are_problems_too():
     answer = ask(Recorded(), "DELETE", "/v1/tasks")
     wrong(answer, 405, "Method Not Allowed")
     assert answer.headers["allow"] == "POST"
+
+
+def test_a_trailing_slash_is_not_redirected_to_an_internal_name():
+    wrong(ask(Recorded(), path="/v1/tasks/", json=TASK), 404, "POST /v1/tasks/: Not Found")
 
 
 def test_a_bug_is_not_shown_to_clients():
@@ -261,7 +268,7 @@ def test_tasks_are_done_one_at_a_time_and_in_order():
 
         async def one(number):
             await service.submit(str(number), request(prompt=str(number)))
-            answer = await service.wait(str(number), 60)
+            answer = await service.wait(str(number), 42, 60)
             ends.append((answer["output"], loop.time() - began))
 
         await asyncio.gather(*(one(number) for number in range(4)))
@@ -319,7 +326,7 @@ def test_a_local_task_with_a_known_id_has_the_first_answer():
         service = local(EchoBackend())
         for prompt in ("first", "second"):
             await service.submit("id", request(prompt=prompt))
-        answer = await service.wait("id", 5), await service.find("id"), await service.find("other")
+        answer = await service.wait("id", 42, 5), await service.find("id", 42), await service.find("other", 42)
         await service.close()
         return answer
 

@@ -2,19 +2,26 @@
 
 from __future__ import annotations
 
+import asyncio
+from collections.abc import AsyncIterator
 from http import HTTPStatus
-from typing import Any, Literal
+from typing import Annotated, Any, Literal
 
 from fastapi import FastAPI, Request
-from fastapi.responses import JSONResponse, Response
+from fastapi.responses import Response, StreamingResponse
 from pydantic import BaseModel, ConfigDict, Field, field_validator
+from pydantic_core import to_json
 
+from sutazai_runtime.agent.body import body_of
 from sutazai_runtime.agent.handling import Problem, submit
 from sutazai_runtime.agent.idempotency import identified, occasion_of
-from sutazai_runtime.agent.openai import MODEL, answered, asked_for, known_model, refusal, whose
-from sutazai_runtime.agent.service import Service
+from sutazai_runtime.agent.openai import MODEL, answered, known_model, refusal, repetition_headers, whose
+from sutazai_runtime.agent.parsing import edge_request_id, parsed, validated
+from sutazai_runtime.agent.service import Answer, Service
 from sutazai_runtime.agent.settings import AgentSettings
 from sutazai_runtime.schemas.embedding import EmbeddingRequest, unpacked
+
+VECTORS_PER_CHUNK = 16
 
 
 class EmbeddingBody(BaseModel):
@@ -22,7 +29,9 @@ class EmbeddingBody(BaseModel):
 
     model_config = ConfigDict(frozen=True)
 
-    input: tuple[str, ...] = Field(min_length=1, description="A text or a list of texts")
+    input: tuple[Annotated[str, Field(min_length=1)], ...] = Field(
+        min_length=1, fail_fast=True, description="A text or a list of texts"
+    )
     model: str = MODEL
     encoding_format: Literal["float", "base64"] = "float"
     dimensions: None = None
@@ -37,24 +46,38 @@ class EmbeddingBody(BaseModel):
         return value
 
 
-def add_embeddings(app: FastAPI, settings: AgentSettings, service: Service, read: Any, id_of: Any) -> None:
+async def chunks(wanted: EmbeddingBody, answer: Answer) -> AsyncIterator[bytes]:
+    """The response, a few vectors at a time: as Python floats and as text, a vector takes ten times its stored size."""
+    vectors = answer["vectors"]
+    yield b'{"object":"list","data":['
+    for start in range(0, len(vectors), VECTORS_PER_CHUNK):
+        items = [
+            {
+                "object": "embedding",
+                "index": index,
+                "embedding": vector if wanted.encoding_format == "base64" else unpacked(vector),
+            }
+            for index, vector in enumerate(vectors[start : start + VECTORS_PER_CHUNK], start)
+        ]
+        yield (b"," if start else b"") + to_json(items, inf_nan_mode="null")[1:-1]
+        # Sending does not yield to other requests while the client keeps up.
+        await asyncio.sleep(0)
+    usage = {"prompt_tokens": answer["tokens"], "total_tokens": answer["tokens"]}
+    yield b'],"model":%b,"usage":%b}' % (to_json(wanted.model), to_json(usage))
+
+
+def add_embeddings(app: FastAPI, settings: AgentSettings, service: Service) -> None:
     @app.post("/v1/embeddings", summary="Create embeddings")
     async def post_embeddings(request: Request) -> Response:
         """Returns one vector for each input text. Compatible with the OpenAI API."""
         try:
-            wanted = asked_for(EmbeddingBody, await read(request, settings.max_body_bytes))
+            wanted = parsed(await body_of(request, settings), EmbeddingBody, settings)
             known_model(wanted.model)
-            task = asked_for(EmbeddingRequest, {**whose(request), "prompt": wanted.input[0], "texts": wanted.input})
-            task = identified(task, occasion_of(request.headers, id_of(request)))
+            task = validated({**whose(request), "prompt": wanted.input[0], "texts": wanted.input}, EmbeddingRequest)
+            task = identified(task, occasion_of(repetition_headers(request), edge_request_id(request)))
             answer = answered(await submit(service, task, settings.chat_seconds), settings.chat_seconds)
             if "vectors" not in answer:
                 raise Problem(HTTPStatus.CONFLICT, "the task ID is already used by a different request")
         except Problem as problem:
             return refusal(problem)
-        as_asked = (lambda vector: vector) if wanted.encoding_format == "base64" else unpacked
-        data = [
-            {"object": "embedding", "index": index, "embedding": as_asked(vector)}
-            for index, vector in enumerate(answer["vectors"])
-        ]
-        usage = {"prompt_tokens": answer["tokens"], "total_tokens": answer["tokens"]}
-        return JSONResponse({"object": "list", "data": data, "model": wanted.model, "usage": usage})
+        return StreamingResponse(chunks(wanted, answer), media_type="application/json")

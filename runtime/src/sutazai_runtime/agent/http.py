@@ -2,40 +2,39 @@
 
 from __future__ import annotations
 
-import json
 import logging
 import re
 import time
-import uuid
 from http import HTTPStatus
-from typing import Any
 
 from fastapi import FastAPI, Request
 from fastapi.responses import JSONResponse, Response
 from prometheus_client import CONTENT_TYPE_LATEST, CollectorRegistry, Counter, Gauge, Histogram, generate_latest
-from pydantic import BaseModel
+from pydantic import BaseModel, Field
 from starlette.datastructures import MutableHeaders
 from starlette.exceptions import HTTPException
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from sutazai_runtime import __version__
-from sutazai_runtime.agent.callers import Caller
+from sutazai_runtime.agent.body import body_of
+from sutazai_runtime.agent.callers import caller_of
 from sutazai_runtime.agent.embeddings import EmbeddingBody, add_embeddings
-from sutazai_runtime.agent.handling import Outcome, Problem, find, parsed, submit
+from sutazai_runtime.agent.handling import Outcome, Problem, submit
 from sutazai_runtime.agent.history import add_history
+from sutazai_runtime.agent.lookup import find
 from sutazai_runtime.agent.openai import ChatBody, add_openai
-from sutazai_runtime.agent.openapi import add_openapi
+from sutazai_runtime.agent.openapi import add_openapi, query_parameters
+from sutazai_runtime.agent.parsing import edge_request_id, parsed, parsed_query, quoted
 from sutazai_runtime.agent.service import Service
 from sutazai_runtime.agent.settings import AgentSettings
 from sutazai_runtime.clients.history.reader import History
 from sutazai_runtime.core import tracing
 from sutazai_runtime.schemas.memory import ForgetRequest, RecallRequest, SearchRequest, StoreRequest, plain
-from sutazai_runtime.schemas.task import TaskRequest
+from sutazai_runtime.schemas.task import LARGEST_TENANT, TaskRequest
 
 PROBLEM = "application/problem+json"
 # An agent that is about to go, or overloaded, is one of many: another one may answer at once.
 RETRY_AFTER_SECONDS = "1"
-EDGE_REQUEST_ID = "x-edge-request-id"
 TRACE_ID = "x-trace-id"
 BUCKETS = (0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60)
 
@@ -114,37 +113,15 @@ class NameTrace:
         await self.app(scope, receive, naming)
 
 
-async def body_of(request: Request, most: int) -> Any:
-    """JSON whatever the content type says: curl's default says that it is a form."""
-    too_large = Problem(
-        HTTPStatus.REQUEST_ENTITY_TOO_LARGE, f"the request body is larger than the limit of {most} bytes"
-    )
-    said = request.headers.get("content-length", "")
-    if said.isdigit() and int(said) > most:
-        raise too_large
-    body = bytearray()
-    async for part in request.stream():
-        body += part
-        if len(body) > most:
-            raise too_large
-    try:
-        return json.loads(body)
-    except (ValueError, RecursionError) as error:
-        reason = "it is nested too deeply" if isinstance(error, RecursionError) else error
-        raise Problem(HTTPStatus.BAD_REQUEST, f"the request body is not valid JSON: {reason}") from error
+class TaskQuery(BaseModel):
+    """Other parameters are ignored, such as one that a client adds to bypass a cache."""
 
-
-def repeated_id_of(request: Request) -> uuid.UUID | None:
-    """The edge's id of the request (set there, never a client's own): the same when a gateway sends it to a second agent."""
-    try:
-        return uuid.UUID(request.headers.get(EDGE_REQUEST_ID, ""))
-    except ValueError:
-        return None
+    tenant_id: int | None = Field(None, ge=1, le=LARGEST_TENANT, description="The tenant that owns the task")
 
 
 def wait_of(request: Request, longest: float) -> float:
     """RFC 7240: `Prefer: respond-async` doesn't wait, `Prefer: wait=5` not longer than that."""
-    prefer = request.headers.get("prefer", "")
+    prefer = ",".join(request.headers.getlist("prefer"))
     if re.search(r"(?:^|[,;\s])respond-async(?:$|[,;\s])", prefer):
         return 0
     wanted = re.search(r"(?:^|[,;\s])wait=(\d{1,6})(?:$|[,;\s])", prefer)
@@ -157,8 +134,7 @@ def problem_response(problem: Problem) -> Response:
 
 
 def outcome_response(outcome: Outcome, pending: HTTPStatus) -> Response:
-    """Of a submitted task. One that failed is the server's failure: the client did nothing wrong."""
-    where = f"/v1/tasks/{outcome.task_id}"
+    where = outcome.url
     if outcome.answer is None:
         return JSONResponse(
             {**outcome.body(), "url": where}, int(pending), {"Location": where, "Retry-After": RETRY_AFTER_SECONDS}
@@ -181,6 +157,8 @@ def create_http(
         docs_url=None,
         redoc_url=None,
         openapi_url=None,
+        # A redirect would name the host and scheme of the last proxy, which clients cannot reach.
+        redirect_slashes=False,
         # A span for each request of a client's; not for those that ask for its health.
         telemetry={
             "operation_spans": False,
@@ -199,7 +177,7 @@ def create_http(
     @app.exception_handler(HTTPException)
     async def no_such_path(request: Request, error: HTTPException) -> Response:
         answer = problem_response(
-            Problem(HTTPStatus(error.status_code), f"{request.method} {request.url.path}: {error.detail}")
+            Problem(HTTPStatus(error.status_code), f"{request.method} {quoted(request.scope['path'])}: {error.detail}")
         )
         answer.headers.update(error.headers or {})
         return answer
@@ -222,15 +200,15 @@ def create_http(
         return Response(generate_latest(metrics.registry), media_type=CONTENT_TYPE_LATEST)
 
     async def answer(request: Request, kind: type[TaskRequest]) -> Response:
-        task = plain(parsed(await body_of(request, settings.max_body_bytes), kind))
-        Caller.of(request.headers).require(task.tenant_id)
+        task = plain(parsed(await body_of(request, settings), kind, settings))
+        caller_of(request).require(task.tenant_id)
         if task.task_id is None:
-            task = task.model_copy(update={"task_id": repeated_id_of(request)})
+            task = task.model_copy(update={"task_id": edge_request_id(request)})
         outcome = await submit(service, task, wait_of(request, settings.wait_seconds))
         if outcome.answer is not None and outcome.answer["status"] == "failed":
-            raise Problem(
-                HTTPStatus.BAD_GATEWAY, f"the task failed: {outcome.answer.get('reason', '')}", task_id=outcome.task_id
-            )
+            # A gateway retries a 502, which would submit an erased text again.
+            status = HTTPStatus.GONE if outcome.answer.get("erased") else HTTPStatus.BAD_GATEWAY
+            raise Problem(status, f"the task failed: {outcome.answer.get('reason', '')}", task_id=outcome.task_id)
         return outcome_response(outcome, HTTPStatus.ACCEPTED)
 
     @app.post("/v1/tasks", summary="Submit a task")
@@ -250,22 +228,17 @@ def create_http(
 
     @app.post("/v1/memory/forget", summary="Delete an agent's memory")
     async def post_forget(request: Request) -> Response:
-        """Deletes all passages of the agent."""
+        """Deletes the agent's passages from its memory. Task results and the history keep their copies; POST /v1/erasures removes those too."""
         return await answer(request, ForgetRequest)
 
-    add_openai(app, settings, service, body_of, repeated_id_of)
-    add_embeddings(app, settings, service, body_of, repeated_id_of)
+    add_openai(app, settings, service)
+    add_embeddings(app, settings, service)
 
-    @app.get("/v1/tasks/{task_id}", summary="Get a task's result")
+    @app.get("/v1/tasks/{task_id}", summary="Get a task's result", openapi_extra=query_parameters(TaskQuery))
     async def get_task(task_id: str, request: Request) -> Response:
         """`status` is `pending`, `done` or `failed`. An unknown task ID is also reported as `pending`."""
-        outcome, caller = await find(service, task_id), Caller.of(request.headers)
-        if outcome.answer is None and history:
-            outcome = Outcome(outcome.task_id, await history.find(outcome.task_id, caller.may))
-        # Whose task it is is known when it has an answer. Until then there is nothing to be learnt of it.
-        tenant = (outcome.answer or {}).get("tenant")
-        if tenant is not None and not caller.may(tenant):
-            raise Problem(HTTPStatus.NOT_FOUND, f"task {outcome.task_id} was not found")
+        tenant = parsed_query(request, TaskQuery).tenant_id
+        outcome = await find(service, task_id, caller_of(request), tenant, history.find if history else None)
         return outcome_response(outcome, HTTPStatus.OK)
 
     if history:

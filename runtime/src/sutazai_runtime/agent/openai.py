@@ -3,32 +3,39 @@
 from __future__ import annotations
 
 import json
+import re
 import time
 import uuid
 from collections.abc import AsyncIterator
 from http import HTTPStatus
-from typing import Any, Literal, TypeVar
+from typing import Annotated, Any, Literal
 
 from fastapi import FastAPI, Request
 from fastapi.responses import JSONResponse, Response, StreamingResponse
-from pydantic import BaseModel, ConfigDict, Field, ValidationError
+from pydantic import BaseModel, ConfigDict, Field
 
-from sutazai_runtime.agent.callers import Caller
-from sutazai_runtime.agent.handling import Busy, Outcome, Problem, errors_of, outcome_of, submit, take
-from sutazai_runtime.agent.idempotency import LAST_EVENT, Place, Reader, identified, occasion_of
+from sutazai_runtime.agent.body import body_of
+from sutazai_runtime.agent.callers import caller_of
+from sutazai_runtime.agent.handling import Busy, Outcome, Problem, outcome_of, submit, take
+from sutazai_runtime.agent.idempotency import KEY, LAST_EVENT, Place, Reader, identified, occasion_of
+from sutazai_runtime.agent.parsing import MAX_INTEGER, edge_request_id, header_of, invalid, parsed, quoted, validated
 from sutazai_runtime.agent.service import Answer, Service
 from sutazai_runtime.agent.settings import AgentSettings
 from sutazai_runtime.clients.streaming import Diverged
-from sutazai_runtime.core.errors import TooLong
 from sutazai_runtime.schemas.chat import ChatRequest
 from sutazai_runtime.schemas.messages import Chat, Message
+from sutazai_runtime.schemas.task import LARGEST_TENANT
 
 # The worker's own, whose name agents don't know.
 MODEL = "default"
 # Proxies on the way give a connection up that is silent for a minute.
 COMMENT_SECONDS = 10.0
 TENANT, AGENT = "x-tenant-id", "x-agent-id"
-Wanted = TypeVar("Wanted", bound=BaseModel)
+MAX_TEMPERATURE = 10
+MAX_TOKENS = 2**31 - 1
+MAX_STOP_CHARACTERS = 1024
+# An empty stop sequence would end every output before its first character.
+Stop = Annotated[str, Field(min_length=1, max_length=MAX_STOP_CHARACTERS)]
 # Model servers that speak Ollama's API have the same names for these.
 OPTIONS = ("temperature", "top_p", "seed", "stop")
 
@@ -40,7 +47,7 @@ class Part(BaseModel):
 
 class Said(BaseModel):
     role: Literal["system", "developer", "user", "assistant"]
-    content: str | list[Part]
+    content: str | Annotated[list[Part], Field(fail_fast=True)]
 
     def message(self) -> Message:
         text = self.content if isinstance(self.content, str) else "".join(part.text for part in self.content)
@@ -58,15 +65,15 @@ class ChatBody(BaseModel):
     model_config = ConfigDict(frozen=True)
 
     model: str = MODEL
-    messages: list[Said] = Field(min_length=1)
+    messages: list[Said] = Field(min_length=1, fail_fast=True)
     stream: bool = False
     stream_options: StreamOptions = StreamOptions()
-    temperature: float | None = None
-    top_p: float | None = None
-    seed: int | None = None
-    stop: str | list[str] | None = None
-    max_tokens: int | None = Field(None, gt=0)
-    max_completion_tokens: int | None = Field(None, gt=0)
+    temperature: float | None = Field(None, ge=0, le=MAX_TEMPERATURE, allow_inf_nan=False)
+    top_p: float | None = Field(None, ge=0, le=1, allow_inf_nan=False)
+    seed: int | None = Field(None, ge=-MAX_INTEGER, le=MAX_INTEGER)
+    stop: Stop | Annotated[list[Stop], Field(fail_fast=True)] | None = None
+    max_tokens: int | None = Field(None, gt=0, le=MAX_TOKENS)
+    max_completion_tokens: int | None = Field(None, gt=0, le=MAX_TOKENS)
     n: Literal[1] | None = None
     tools: None = None
 
@@ -89,32 +96,31 @@ def error_of(problem: Problem) -> dict[str, Any]:
 def refusal(problem: Problem) -> Response:
     """A client that meets 408, 409, 429 or a status from 500 on asks again by itself, and without a key each time it is a new task."""
     status = HTTPStatus.TOO_MANY_REQUESTS if isinstance(problem, Busy) else problem.status
+    if status == HTTPStatus.UNPROCESSABLE_ENTITY:
+        status = HTTPStatus.BAD_REQUEST
     not_taken = problem.status == HTTPStatus.SERVICE_UNAVAILABLE
     headers = {"Retry-After": "1"} if not_taken else {"X-Should-Retry": "false"}
     return JSONResponse(error_of(problem), int(status), headers)
 
 
-def asked_for(kind: type[Wanted], body: Any) -> Wanted:
-    try:
-        return kind.model_validate(body)
-    except ValidationError as error:
-        said = "; ".join(f"{each['field']}: {each['message']}" for each in errors_of(error))
-        raise Problem(HTTPStatus.BAD_REQUEST, said) from error
+def repetition_headers(request: Request) -> dict[str, str]:
+    """The headers by which a repeated request finds its task."""
+    return {name: header_of(request, name) or "" for name in (KEY, LAST_EVENT)}
 
 
 def whose(request: Request) -> dict[str, Any]:
     """The tenant and the agent that a task is for. The API itself knows neither."""
-    caller = Caller.of(request.headers)
-    tenant = request.headers.get(TENANT, str(caller.usual_tenant))
-    if not tenant.isdecimal():
-        raise Problem(HTTPStatus.BAD_REQUEST, f"the header {TENANT} must be a number")
-    caller.require(int(tenant))
-    return {"tenant_id": int(tenant), "agent_id": request.headers.get(AGENT, "chat")}
+    caller, tenant, agent = caller_of(request), header_of(request, TENANT), header_of(request, AGENT)
+    if tenant is not None and not re.fullmatch("[0-9]{1,10}", tenant):
+        raise Problem(HTTPStatus.BAD_REQUEST, f"the header {TENANT} must be a number from 1 to {LARGEST_TENANT}")
+    tenant_id = caller.usual_tenant if tenant is None else int(tenant)
+    caller.require(tenant_id)
+    return {"tenant_id": tenant_id, "agent_id": "chat" if agent is None else agent}
 
 
 def known_model(name: str) -> None:
     if name != MODEL:
-        said = f"the model {name!r} does not exist. GET /v1/models lists the available models"
+        said = f"the model '{quoted(name)}' does not exist. GET /v1/models lists the available models"
         raise Problem(HTTPStatus.NOT_FOUND, said, code="model_not_found")
 
 
@@ -123,11 +129,8 @@ def answered(outcome: Outcome, seconds: float) -> Answer:
     if outcome.answer is None:
         raise Problem(HTTPStatus.GATEWAY_TIMEOUT, f"the model did not finish within {seconds:g} s")
     if outcome.answer["status"] == "failed":
-        reason = str(outcome.answer.get("reason", ""))
-        kind, _, said = reason.partition(": ")
-        if kind == TooLong.__name__:
-            raise Problem(HTTPStatus.BAD_REQUEST, said, code="context_length_exceeded")
-        raise Problem(HTTPStatus.BAD_GATEWAY, reason)
+        status = HTTPStatus.GONE if outcome.answer.get("erased") else HTTPStatus.BAD_GATEWAY
+        raise Problem(status, str(outcome.answer.get("reason", "")))
     return outcome.answer
 
 
@@ -163,7 +166,7 @@ async def events(
     yield chunk({"role": "assistant", "content": ""})
     said_at, whole = time.monotonic(), None
     try:
-        async for found in service.follow(task_id, seconds):
+        async for found in service.follow(task_id, task, seconds):
             if not isinstance(found, str):
                 whole = found
             elif text := reader.unread(found):
@@ -185,9 +188,7 @@ async def events(
         yield "data: [DONE]\n\n"
 
 
-def add_openai(app: FastAPI, settings: AgentSettings, service: Service, read: Any, id_of: Any) -> None:
-    """`read` gives a request's JSON, `id_of` the id that the edge gave it."""
-
+def add_openai(app: FastAPI, settings: AgentSettings, service: Service) -> None:
     @app.get("/v1/models", summary="List models")
     async def get_models() -> Response:
         """The only model is `default`, which stands for the model that the workers are configured with."""
@@ -198,11 +199,14 @@ def add_openai(app: FastAPI, settings: AgentSettings, service: Service, read: An
     async def post_chat(request: Request) -> Response:
         """Compatible with the OpenAI API. With `stream`, the response is a stream of server-sent events."""
         try:
-            wanted = asked_for(ChatBody, await read(request, settings.max_body_bytes))
-            place = Place.of(request.headers)
-            occasion = place.occasion if place else occasion_of(request.headers, id_of(request))
+            wanted = parsed(await body_of(request, settings), ChatBody, settings)
+            repetition = repetition_headers(request)
+            place = Place.of(repetition)
+            occasion = place.occasion if place else occasion_of(repetition, edge_request_id(request))
             chat = wanted.chat(occasion)
-            task = asked_for(ChatRequest, {**whose(request), "prompt": chat.messages[-1].content, "chat": chat})
+            if not (prompt := chat.messages[-1].content):
+                raise invalid((("messages", len(chat.messages) - 1, "content"), "The last message should not be empty"))
+            task = validated({**whose(request), "prompt": prompt, "chat": chat}, ChatRequest)
             known_model(wanted.model)
             task = identified(task, occasion)
             first = Place.first(occasion, task)

@@ -23,6 +23,18 @@ def add_openapi(app: FastAPI, bodies: Mapping[str, type[BaseModel]]) -> None:
         return app.openapi_schema
 
 
+def query_parameters(kind: type[BaseModel]) -> dict[str, Any]:
+    """The `openapi_extra` of a route that parses its query itself."""
+    schema = kind.model_json_schema()
+    required = schema.get("required", [])
+    return {
+        "parameters": [
+            {"name": name, "in": "query", "required": name in required, "schema": each}
+            for name, each in schema["properties"].items()
+        ]
+    }
+
+
 def _description(app: FastAPI, bodies: Mapping[str, type[BaseModel]]) -> dict[str, Any]:
     routes = [route for route in app.routes if getattr(route, "path", "").startswith("/v1/")]
     found = get_openapi(title=app.title, version=app.version, description=app.description, routes=routes)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import math
 import re
+import uuid
 from collections.abc import Sequence
 from http import HTTPStatus
 from typing import Any, TypeVar
@@ -21,6 +22,7 @@ from sutazai_runtime.schemas.memory import RecallRequest, SearchRequest, StoreRe
 Model = TypeVar("Model", bound=BaseModel)
 Location = tuple[str | int, ...]
 
+EDGE_REQUEST_ID = "x-edge-request-id"
 MAX_ERRORS = 5
 MAX_OBJECT_KEYS = 1024
 MAX_QUERY_BYTES = 2048
@@ -49,11 +51,17 @@ def quoted(text: str) -> str:
 def invalid(*errors: tuple[Sequence[str | int], str]) -> Problem:
     """The 422 for these locations and messages."""
     listed = [
-        {"field": ".".join(quoted(str(part)) for part in location) or "body", "message": message}
+        {"field": quoted(".".join(map(str, location))) or "body", "message": message}
         for location, message in errors[:MAX_ERRORS]
     ]
     detail = "; ".join(f"{each['field']}: {each['message']}" for each in listed)
     return Problem(HTTPStatus.UNPROCESSABLE_ENTITY, f"invalid request: {detail}", errors=listed)
+
+
+def too_deep(limits: Limits) -> Problem:
+    return Problem(
+        HTTPStatus.BAD_REQUEST, f"the request body is nested deeper than the limit of {limits.max_json_depth} levels"
+    )
 
 
 def validated(value: Any, kind: type[Model]) -> Model:
@@ -102,6 +110,14 @@ def header_of(request: Request, name: str) -> str | None:
     return values[0] if values else None
 
 
+def edge_request_id(request: Request) -> uuid.UUID | None:
+    """The load balancer's ID of the request, which stays the same when a gateway retries on another agent."""
+    try:
+        return uuid.UUID(header_of(request, EDGE_REQUEST_ID) or "")
+    except ValueError:
+        return None
+
+
 def require_at_most(number: int, limit: int, field: str) -> None:
     if number > limit:
         raise invalid(((field,), f"Input should be less than or equal to {limit}"))
@@ -118,6 +134,8 @@ def _check(value: Any, location: Location, limits: Limits) -> None:
     elif isinstance(value, int):
         if abs(value) > MAX_INTEGER:
             raise invalid((location, "Input should fit into 64 bits"))
+    elif value is not None and len(location) >= limits.max_json_depth:
+        raise too_deep(limits)
     elif isinstance(value, dict):
         _check_length(len(value), MAX_OBJECT_KEYS, "keys", location)
         for key, item in value.items():

@@ -17,16 +17,23 @@ from sutazai_runtime.core.errors import InvalidRequest, Refused, TooLong, Unavai
 KNOWN_SECONDS = 2.0
 REST_SECONDS = 10.0
 TOO_LONG = "exceeds the context length"
+# Ollama 0.17 returns these with status 400 if the configured model is wrong.
+WRONG_MODEL = ("does not support", "model is required", "cannot run this remote model")
 
 
-def error_for(status: int, text: str) -> Refused | Unavailable:
-    """Classifies a model server's error response: the client's mistake, a wrong configuration, or worth a retry."""
-    if TOO_LONG in text:
+def error_for(status: int, text: str, path: str = "") -> Refused | Unavailable:
+    """Classifies a model server's error response: the client's mistake, the platform's fault, or worth a retry."""
+    if TOO_LONG in text or "exceeds maximum context length" in text:
         return TooLong("the prompt exceeds the model's context length. Send a shorter prompt")
+    # Ollama reports a prompt without any token with status 500.
+    if "no input provided" in text:
+        return InvalidRequest("the prompt has no text that the model can read")
     message = f"the model server returned {status}: {text[:200]}"
     if status in (408, 429) or status >= 500:
         return Unavailable(message)
-    return InvalidRequest(message) if status in (400, 413, 422) else Refused(message)
+    # /api/embed also returns 400 when the model's process crashes.
+    ours = any(phrase in text for phrase in WRONG_MODEL) or (path, status) == ("/api/embed", 400)
+    return InvalidRequest(message) if status in (400, 413, 422) and not ours else Refused(message)
 
 
 class ModelServers:

@@ -39,13 +39,13 @@ class StoreRequest(MemoryRequest):
     """Passages to store in an agent's memory."""
 
     prompt: SkipJsonSchema[Literal[""]] = ""
-    passages: tuple[Passage, ...] = Field(min_length=1, max_length=200)
+    passages: tuple[Passage, ...] = Field(min_length=1, max_length=200, fail_fast=True)
 
     def ask(self, backend: Backend, tell: Callable[[str], None]) -> dict[str, Any]:
         texts = {passage.key(): passage.text for passage in self.passages}
         memory, (vectors, _tokens) = memory_here(backend), backend.embed(list(texts.values()))
-        memory.store(self.tenant_id, self.agent_id, texts, vectors, backend.embedding_model)
-        return {"ids": list(texts)}
+        memory.store(self.tenant_id, self.agent_id, texts, vectors, backend.embedding_model, str(self.task_id or ""))
+        return {"ids": [passage.key() for passage in self.passages]}
 
 
 class SearchRequest(MemoryRequest):

@@ -74,9 +74,17 @@ class Found:
 
 class MemoryStore(Protocol):
     def store(
-        self, tenant_id: int, agent_id: str, texts: Mapping[str, str], vectors: Sequence[Sequence[float]], model: str
+        self,
+        tenant_id: int,
+        agent_id: str,
+        texts: Mapping[str, str],
+        vectors: Sequence[Sequence[float]],
+        model: str,
+        task_id: str = "",
     ) -> None: ...
 
     def search(self, tenant_id: int, agent_id: str, vector: Sequence[float], limit: int, model: str) -> list[Found]: ...
 
     def forget(self, tenant_id: int, agent_id: str) -> None: ...
+
+    def forget_task(self, tenant_id: int, agent_id: str, task_id: str) -> None: ...
