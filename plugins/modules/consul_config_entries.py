@@ -75,7 +75,7 @@ reachable:
 import json
 from urllib.parse import quote
 
-from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule
 from ansible_collections.sutazai.platform.plugins.module_utils.consul.api import (
     CONNECTION_ARGUMENTS,
     ConsulApi,
@@ -100,7 +100,7 @@ ATTEMPTS = 5
 class Entries:
     """The entries of one cluster."""
 
-    def __init__(self, module: AnsibleModule) -> None:
+    def __init__(self, module: RedactingModule) -> None:
         self.api = ConsulApi(module.params)
         self.act = not module.check_mode
         self.wait_seconds = module.params["wait_seconds"] if self.act else 0
@@ -150,7 +150,7 @@ class Entries:
 
 def main() -> None:
     entries = {"type": "list", "elements": "dict", "default": []}
-    module = AnsibleModule(
+    module = RedactingModule(
         argument_spec={
             **CONNECTION_ARGUMENTS,
             "token": {"type": "str", "no_log": True, "required": True},

@@ -73,8 +73,8 @@ import os
 import tempfile
 import time
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import open_url
+from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule
 from ansible_collections.sutazai.platform.plugins.module_utils.gateway import apply as steps
 
 POLL_SECONDS = 0.1
@@ -94,7 +94,7 @@ def read_all(directory: str) -> dict[str, str]:
     return found
 
 
-def write(module: AnsibleModule, name: str, text: str) -> None:
+def write(module: RedactingModule, name: str, text: str) -> None:
     """Moves the file into place, which is what Envoy watches for. It reads at once, so owner and mode are right before."""
     directory = module.params["directory"]
     handle, candidate = tempfile.mkstemp(dir=directory, prefix=".new-")
@@ -109,7 +109,7 @@ def write(module: AnsibleModule, name: str, text: str) -> None:
         raise
 
 
-def ask(module: AnsibleModule, query: str) -> dict | None:
+def ask(module: RedactingModule, query: str) -> dict | None:
     """What Envoy says; None when it doesn't run."""
     try:
         return json.load(open_url(module.params["admin_url"] + query, timeout=5))
@@ -117,7 +117,7 @@ def ask(module: AnsibleModule, query: str) -> dict | None:
         return None
 
 
-def wait(module: AnsibleModule, versions: dict[str, str]) -> None:
+def wait(module: RedactingModule, versions: dict[str, str]) -> None:
     until = time.monotonic() + module.params["wait_seconds"]
     while True:
         answer, warming = ask(module, steps.VERSIONS_QUERY), ask(module, steps.WARMING_QUERY)
@@ -134,7 +134,7 @@ def wait(module: AnsibleModule, versions: dict[str, str]) -> None:
         time.sleep(POLL_SECONDS)
 
 
-def apply(module: AnsibleModule, current: dict[str, str], stages: list[steps.Stage], running: bool) -> None:
+def apply(module: RedactingModule, current: dict[str, str], stages: list[steps.Stage], running: bool) -> None:
     done: dict[str, str] = {}
     try:
         for stage in stages:
@@ -157,7 +157,7 @@ def apply(module: AnsibleModule, current: dict[str, str], stages: list[steps.Sta
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = RedactingModule(
         argument_spec={
             "directory": {"type": "path", "required": True},
             "files": {"type": "dict", "required": True},

@@ -67,7 +67,11 @@ options:
     default: []
 attributes:
   check_mode: {support: full, description: Reports which paths would change.}
-  diff_mode: {support: full, description: Shows the difference of each changed file. Use C(diff=false) and C(no_log=true) where content is secret.}
+  diff_mode:
+    support: full
+    description: >-
+      Shows the difference of each changed file. Digests, and values whose name or format marks them as secret, are redacted. Set C(no_log=true) for a
+      file that contains only a secret.
 """
 
 EXAMPLES = r"""
@@ -99,9 +103,9 @@ import shlex
 import shutil
 import tempfile
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.common.text.converters import to_bytes, to_text
 from ansible_collections.sutazai.platform.plugins.module_utils.common.directories import make_directories
+from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule
 from ansible_collections.sutazai.platform.plugins.module_utils.common.unit_files import needs_only_daemon_reload
 
 MANAGED = {
@@ -125,13 +129,13 @@ def read(path: str) -> bytes | None:
         return None
 
 
-def set_attributes(module: AnsibleModule, wanted: dict, changed: bool) -> bool:
+def set_attributes(module: RedactingModule, wanted: dict, changed: bool) -> bool:
     changed = module.set_owner_if_different(wanted["path"], wanted["owner"], changed)
     changed = module.set_group_if_different(wanted["path"], wanted["group"], changed)
     return module.set_mode_if_different(wanted["path"], wanted["mode"], changed)
 
 
-def check_content(module: AnsibleModule, wanted: dict, candidate: str) -> None:
+def check_content(module: RedactingModule, wanted: dict, candidate: str) -> None:
     rc, out, err = module.run_command([word.replace("%s", candidate) for word in shlex.split(wanted["validate"])])
     if rc != 0:
         module.fail_json(
@@ -142,7 +146,7 @@ def check_content(module: AnsibleModule, wanted: dict, candidate: str) -> None:
         )
 
 
-def ensure_file(module: AnsibleModule, wanted: dict) -> tuple[bool, dict | None]:
+def ensure_file(module: RedactingModule, wanted: dict) -> tuple[bool, dict | None]:
     path, content = wanted["path"], to_bytes(wanted["content"])
     if not content.endswith(b"\n"):
         content += b"\n"
@@ -191,7 +195,7 @@ def ensure_file(module: AnsibleModule, wanted: dict) -> tuple[bool, dict | None]
     return True, diff
 
 
-def ensure_directory(module: AnsibleModule, wanted: dict) -> bool:
+def ensure_directory(module: RedactingModule, wanted: dict) -> bool:
     path = wanted["path"]
     if os.path.isdir(path):
         return set_attributes(module, wanted, False)
@@ -203,7 +207,7 @@ def ensure_directory(module: AnsibleModule, wanted: dict) -> bool:
     return True
 
 
-def ensure_absent(module: AnsibleModule, wanted: dict) -> bool:
+def ensure_absent(module: RedactingModule, wanted: dict) -> bool:
     path = wanted["path"]
     if not os.path.lexists(path):
         return False
@@ -216,7 +220,7 @@ def ensure_absent(module: AnsibleModule, wanted: dict) -> bool:
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = RedactingModule(
         argument_spec={
             "files": {
                 "type": "list",

@@ -62,7 +62,7 @@ patch:
 import json
 import time
 
-from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule
 from ansible_collections.sutazai.platform.plugins.module_utils.postgresql.patroni import (
     apply_patch,
     config_patch,
@@ -78,7 +78,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.postgresql.patron
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = RedactingModule(
         argument_spec={
             **REST_OPTIONS,
             **CLIENT_OPTIONS,

@@ -36,3 +36,29 @@ def test_a_file_whose_directory_is_missing_is_named(tmp_path):
     file = {"path": str(tmp_path / "nowhere" / "file"), "content": "text", **OWNER}
     result = run_module("files", {"files": [file]})
     assert f"{tmp_path / 'nowhere'} does not exist" in result["msg"]
+
+
+DIGEST = "5e" * 32
+SECRETS = f"port 80\nacl caller req.hdr(X-Key-Digest) -m str {DIGEST}\ndb.password = s3cret-value\nurl = https://me:s3cret-value@db/\n"
+
+
+def test_no_secret_is_in_the_diff_or_the_result(tmp_path):
+    files = [{"path": str(tmp_path / "file"), "content": SECRETS, **OWNER}]
+    result = run_module("files", {"files": files, "_ansible_diff": True})
+    assert "port 80" in result["diff"][0]["after"]
+    assert DIGEST not in str(result) and "s3cret" not in str(result)
+    assert (tmp_path / "file").read_text() == SECRETS
+
+
+def test_a_changed_secret_is_reported_without_its_value(tmp_path):
+    (tmp_path / "file").write_text(SECRETS)
+    files = [{"path": str(tmp_path / "file"), "content": SECRETS.replace("s3cret", "0ther"), **OWNER}]
+    (diff,) = run_module("files", {"files": files, "_ansible_diff": True})["diff"]
+    assert (diff["before"], diff["after"]) == ("", "(only redacted values differ)\n")
+
+
+def test_no_secret_is_in_a_validation_error(tmp_path):
+    files = [{"path": str(tmp_path / "file"), "content": SECRETS, "validate": "sh -c 'cat %s; exit 1'", **OWNER}]
+    result = run_module("files", {"files": files})
+    assert "port 80" in result["msg"]
+    assert DIGEST not in str(result) and "s3cret" not in str(result)

@@ -7,6 +7,7 @@ key or option name says so, and values that look like a secret (private keys, UR
 from __future__ import annotations
 
 import base64
+import hashlib
 import json
 import re
 from urllib.parse import quote
@@ -50,6 +51,9 @@ _BEARER = re.compile(r"\b(bearer|basic)(\s+)(?!auth)([A-Za-z0-9._~+/-]{12,}=*)",
 _BASE64_KEY = re.compile(r"(?<![A-Za-z0-9+/=_-])[A-Za-z0-9+/]{43}=(?![A-Za-z0-9+/=])")
 _UUID = re.compile(r"\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b", re.IGNORECASE)
 _UUID_CONTEXT = re.compile(r"consul|token|acl|secret|accessor", re.IGNORECASE)
+# A digest of a key or password is a credential too. It counts as one unless its line or key says that it is a checksum.
+_DIGEST = re.compile(r"(?<![0-9a-f])[0-9a-f]{64,}", re.IGNORECASE)
+_CHECKSUM_CONTEXT = re.compile(r"checksum|sha-?256(?:sum|:|$)|artifact|/opt/", re.IGNORECASE)
 _QUOTED = r"\\*\"(?:[^\"\\\n]|\\+[^\"\n])*\\*\"|\\*'(?:[^'\\\n]|\\+[^'\n])*\\*'"
 _PAIR = re.compile(
     r"(?<![\w.-])(?=[\w.-]*(?:pass|pwd|secret|token|cookie|credential|key|encrypt|auth|vault|userlist))([\w.-]{2,80})"
@@ -166,6 +170,7 @@ class Redactor:
         encoded = set()
         for value in values:
             raw = value.encode("utf-8", "surrogatepass")
+            encoded.add(hashlib.sha256(raw).hexdigest())
             encoded.add(base64.b64encode(raw).decode())
             encoded.add(base64.b64encode(raw).decode().rstrip("="))
             encoded.add(base64.urlsafe_b64encode(raw).decode().rstrip("="))
@@ -217,6 +222,9 @@ class Redactor:
         text = _PAIR.sub(self._pair, text)
         text = _OPTION.sub(self._pair, text)
         text = _BASE64_KEY.sub(MARK, text)
+        if _DIGEST.search(text):
+            lines = text.split("\n")
+            text = "\n".join(line if _CHECKSUM_CONTEXT.search(line) else _DIGEST.sub(MARK, line) for line in lines)
         if _UUID.search(text):
             text = "\n".join(_UUID.sub(MARK, line) if _UUID_CONTEXT.search(line) else line for line in text.split("\n"))
         return text
@@ -240,7 +248,10 @@ class Redactor:
             clean = {}
             for key, value in data.items():
                 secret = is_secret_name(key) or (key == "value" and isinstance(named, str) and is_secret_name(named))
-                clean[self._known(str(key))] = self._hide(value) if secret else self.data(value)
+                if not secret and _CHECKSUM_CONTEXT.search(str(key)) and _DIGEST.fullmatch(str(value)):
+                    clean[self._known(str(key))] = self._known(str(value))
+                else:
+                    clean[self._known(str(key))] = self._hide(value) if secret else self.data(value)
             return clean
         if isinstance(data, (list, tuple, set, frozenset)):
             return [self.data(value) for value in data]

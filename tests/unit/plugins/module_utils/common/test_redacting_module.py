@@ -1,0 +1,33 @@
+"""Free-form arguments and digests stay out of the journal and the failure bundle."""
+
+from __future__ import annotations
+
+import hashlib
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible.module_utils.testing import patch_module_args
+from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule
+from ansible_collections.sutazai.platform.plugins.module_utils.common.redaction import Redactor
+
+DIGEST = hashlib.sha256(b"a-long-api-key").hexdigest()
+
+
+def test_the_journal_gets_no_arguments(monkeypatch):
+    logged = []
+    monkeypatch.setattr(AnsibleModule, "log", lambda _self, msg, log_args=None: logged.append((msg, log_args)))
+    with patch_module_args({"content": "anything"}):
+        AnsibleModule({"content": {}})
+        assert "anything" in str(logged.pop())
+        RedactingModule({"content": {}})
+    assert logged == [("Invoked", None)]
+
+
+def test_a_digest_is_redacted_unless_it_is_a_checksum():
+    for line in (f"acl user req.hdr(authorization),sha2(256),hex,lower -m str {DIGEST}", f"{DIGEST} billing;42"):
+        assert DIGEST not in Redactor().text(line)
+    assert DIGEST in Redactor().text(f"The checksum of consul.zip is {DIGEST}")
+    assert Redactor().data({"sha256": DIGEST}) == {"sha256": DIGEST}
+
+
+def test_the_digest_of_a_known_secret_is_redacted_everywhere():
+    assert DIGEST not in str(Redactor(["a-long-api-key"]).data({"sha256": DIGEST, "msg": f"checksum {DIGEST}"}))
