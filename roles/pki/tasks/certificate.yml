@@ -29,4 +29,5 @@
     or __pki_current.not_before < __pki_reissue_not_before
     or __pki_ca.subject_key_identifier is not defined
     or __pki_current.authority_key_identifier != __pki_ca.subject_key_identifier
+    or __pki_current.subject_ordered != __pki_subject
     or __pki_current.subject_alt_name | map('replace', 'IP Address:', 'IP:') | sort != pki_subject_alt_names | sort

@@ -13,12 +13,25 @@
 - name: Create the host's certificate signing request
   community.crypto.openssl_csr_pipe:
     privatekey_path: "{{ __pki_key }}.next"
-    common_name: "{{ __pki_common_name }}"
+    subject_ordered: "{{ __pki_subject | batch(1) | map('items2dict', key_name=0, value_name=1) | list }}"
     subject_alt_name: "{{ pki_subject_alt_names }}"
     key_usage: [digitalSignature]
     key_usage_critical: true
     extended_key_usage: [serverAuth, clientAuth]
   register: __pki_request
+  when: not ansible_check_mode
+
+- name: Fail if the signing request differs from the inventory
+  ansible.builtin.assert:
+    that:
+      - __pki_request_checks.values() | reject | list | length == 0
+      # Any module can return facts, and facts override inventory variables.
+      - ansible_facts | select('match', '(__)?pki_|platform_') | list | length == 0
+    fail_msg: >-
+      The CA did not sign a certificate for {{ inventory_hostname }}, because the host returned values that differ from the inventory: {{
+      (__pki_request_checks | dict2items | rejectattr('value') | map(attribute='key') | list
+      + ansible_facts | select('match', '(__)?pki_|platform_') | list) | join(', ') }}. Check whether the host is compromised.
+    quiet: true
   when: not ansible_check_mode
 
 - name: Sign the host's certificate with the CA

@@ -29,6 +29,9 @@ __pki_reissue_not_before: "{{ '%Y%m%d%H%M%SZ' | strftime(pki_reissue_before | in
 __pki_short_name: "{{ inventory_hostname.split('.')[0] }}"
 # A certificate has room for 64 characters there. All names are among the alternative ones, which are what counts.
 __pki_common_name: "{{ inventory_hostname if inventory_hostname | length <= 64 else __pki_short_name[:64] }}"
+# A proxy (role guard) accepts a new member of these groups before the proxy's own host has been updated.
+__pki_groups: "{{ group_names | intersect(['agents']) | sort }}"
+__pki_subject: "{{ [['commonName', __pki_common_name]] + ['organizationalUnitName'] | product(__pki_groups) | map('list') | list }}"
 __pki_host_names: >-
   {%- set names = [] if '.' in inventory_hostname else ['DNS:' ~ inventory_hostname ~ '.' ~ platform_domain] -%}
   {%- for name in [inventory_hostname, __pki_short_name] | unique -%}
@@ -59,6 +62,19 @@ __pki_edge_names: >-
     {%- set _ = names.extend(pki_edge_names | map('sutazai.platform.subject_alt_name')) -%}
   {%- endif -%}
   {{ names | unique | reject('in', __pki_host_names + __pki_service_names) }}
+
+# The CA copies the subject and all extensions from the request, which comes from the host. So the request must be exactly what the inventory asks for.
+__pki_requested: "{{ __pki_request.csr | community.crypto.openssl_csr_info }}"
+__pki_request_checks:
+  subject: "{{ __pki_requested.subject_ordered == __pki_subject }}"
+  subject alternative names: >-
+    {{ __pki_requested.subject_alt_name | default([], true) | map('replace', 'IP Address:', 'IP:') | map('lower') | unique | sort
+       == pki_subject_alt_names | map('lower') | unique | sort }}
+  key usage: "{{ __pki_requested.key_usage == ['Digital Signature'] }}"
+  extended key usage: >-
+    {{ __pki_requested.extended_key_usage | default([], true) | sort == ['TLS Web Client Authentication', 'TLS Web Server Authentication'] }}
+  # The OIDs of the three extensions above. Basic constraints, which would make the host a CA, are not among them.
+  extensions: "{{ __pki_requested.extensions_by_oid | sort == ['2.5.29.15', '2.5.29.17', '2.5.29.37'] }}"
 
 __pki_files:
   - {path: "{{ pki_directory }}", state: directory, mode: "0755"}
