@@ -24,7 +24,7 @@ import openai
 
 from benchmarks.common import request_path
 from benchmarks.common.report import keep, kept, paragraphs, say, table
-from benchmarks.common.request_path import CLIENT, Lab
+from benchmarks.common.request_path import Lab
 
 RESULTS = Path(__file__).resolve().parent
 ROUNDS, CLIENTS, TOKENS = 30, 4, 8
@@ -69,10 +69,14 @@ class Server:
 
 
 def client_of(lab: Lab, address: str) -> openai.OpenAI:
-    """With the certificate of the lab's client host, which the models' hosts ask for. It repeats nothing by itself."""
+    """With the certificate of a worker's host, which the model servers require. It repeats nothing by itself."""
     context = ssl.create_default_context(cafile=lab.authority)
     with tempfile.NamedTemporaryFile("w") as file:
-        print(lab.run(CLIENT, "cat /etc/sutazai/pki/host.crt /etc/sutazai/pki/host.key"), file=file, flush=True)
+        print(
+            lab.run(lab.members("agents")[0], "cat /etc/sutazai/pki/host.crt /etc/sutazai/pki/host.key"),
+            file=file,
+            flush=True,
+        )
         context.load_cert_chain(file.name)
     http = openai.DefaultHttpxClient(verify=context, trust_env=False)
     return openai.OpenAI(base_url=f"https://{address}/v1", api_key="none", http_client=http, max_retries=0)

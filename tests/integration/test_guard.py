@@ -9,6 +9,7 @@ import os
 import shutil
 import ssl
 import subprocess
+import tempfile
 import threading
 import time
 from collections.abc import Iterator
@@ -22,6 +23,7 @@ from tests.integration.ports import free_ports
 from tests.integration.redis_servers import certificates
 from tests.odd_passwords import ODD
 from tests.unit.roles.rendering import Role
+from tests.unit.roles.role_checks import errors
 
 BINARY = shutil.which("haproxy", path=os.environ.get("PATH", "") + ":/usr/sbin")
 pytestmark = pytest.mark.skipif(
@@ -65,7 +67,7 @@ class Guard:
     def start(self) -> subprocess.Popen:
         role = Role(
             "guard",
-            {"platform_address": "127.0.0.1"},
+            {"platform_address": "127.0.0.1", "inventory_hostname": "memory-1", "groups": {"agents": ["agent-1"]}},
             guard_name="traces",
             guard_port=self.port,
             guard_tls_ca_file=f"{self.directory}/ca.crt",
@@ -74,6 +76,7 @@ class Guard:
             guard_rules=[
                 {"path": "/v1/traces", "port": self.spans.port, "users": ["agents"], "hosts": True},
                 {"path": "/metrics", "port": self.pages.port, "hosts": True},
+                {"path": "/memory", "port": self.pages.port, "hosts": True, "host_groups": ["agents", "absent"]},
                 {"path": "/api", "port": self.pages.port, "users": ["operator"]},
                 {"path": "/slow", "port": self.slow.server_port, "users": ["operator"], "queued": True},
             ],
@@ -84,6 +87,14 @@ class Guard:
         assert ODD not in text and "another" not in text
         (self.directory / "guard.cfg").write_text(text)
         return subprocess.Popen([str(BINARY), "-W", "-f", str(self.directory / "guard.cfg")])
+
+    def certificate(self, subject: str) -> str:
+        """The directory of a new client certificate from the platform's CA."""
+        directory = Path(tempfile.mkdtemp(dir=self.directory))
+        key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-keyout", "host.key"]
+        signed = ["-CA", "../ca.crt", "-CAkey", "../ca.key", "-subj", subject, "-out", "host.crt"]
+        subprocess.run(["openssl", "req", "-x509", *key, *signed], cwd=directory, check=True, capture_output=True)
+        return str(directory)
 
     def ask(self, path: str, user: str = "", password: str = "", certificate: str = "") -> int:
         """The status; 0 where there is no answer at all."""
@@ -132,6 +143,26 @@ def test_each_path_is_for_whom_its_rule_names(guard, path, nobody, operator, age
     assert guard.ask(path, certificate=str(guard.directory)) == host
 
 
+@pytest.mark.parametrize(
+    ("subject", "status"),
+    [
+        ("/CN=agent-1", 200),  # as the release issued it
+        ("/CN=agent-9/OU=agents", 200),  # joined after the proxy's last update
+        ("/CN=memory-1", 200),
+        ("/CN=monitoring-1", 403),
+        ("/CN=agent-10", 403),
+        ("/CN=agents", 403),
+        ("/CN=other/OU=agents_removed", 403),
+    ],
+)
+def test_a_rule_with_groups_accepts_only_their_hosts(guard, subject, status):
+    assert guard.ask("/memory", certificate=guard.certificate(subject)) == status
+
+
+def test_a_rule_with_groups_needs_a_certificate(guard):
+    assert guard.ask("/memory") == guard.ask("/memory", "operator", ODD) == 403
+
+
 def test_a_wrong_password_and_a_strangers_certificate_count_for_nothing(guard):
     assert guard.ask("/api", "operator", "another") == 401
     assert guard.ask("/metrics", certificate=f"{guard.directory}/stranger") == 0
@@ -145,8 +176,7 @@ def test_a_rule_that_names_nobody_known_is_refused():
         guard_port=1,
         guard_rules=[{"path": "/", "port": 2, "users": ["x"]}],
     )
-    (task, *_others) = role.loader.load_from_file(str(role.directory / "tasks/main.yml"), trusted_as_template=True)
-    (message,) = [check["otherwise"] for check in role.templar.template(task["loop"]) if not check["holds"]]
+    (message,) = errors(role, "main.yml")
     assert "guard_rules" in message
 
 
@@ -160,5 +190,6 @@ def test_one_is_answered_one_waits_and_the_next_is_told_at_once(guard):
     assert guard.slow.most == 1
 
 
-def test_a_way_around_the_rules_is_refused(guard):
-    assert guard.ask("/api/../metrics", "operator", ODD) == 400
+@pytest.mark.parametrize("path", ["/api/../metrics", "/api/%2e%2E/metrics", "/api%2F..%2Fmetrics"])
+def test_a_way_around_the_rules_is_refused(guard, path):
+    assert guard.ask(path, "operator", ODD) == 400

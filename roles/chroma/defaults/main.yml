@@ -5,6 +5,7 @@ chroma_artifact_url: "{{ __chroma_artifacts[chroma_artifact_file].url | default(
 chroma_artifact_sha256: "{{ __chroma_artifacts[chroma_artifact_file].sha256 | default('') }}"
 chroma_address: "{{ platform_address }}"
 chroma_port: 8020
+chroma_client_groups: [agents]
 chroma_answer_seconds: 60
 chroma_request_maximum_bytes: 41943040
 chroma_memory_max_percent: "{{ 'chroma' | sutazai.platform.memory_percent }}"

@@ -34,6 +34,11 @@ argument_specs:
         description: TLS port on which the Chroma proxy listens.
         type: int
         default: 8020
+      chroma_client_groups:
+        description: Inventory groups whose hosts may connect to Chroma. These hosts can read the memory of all tenants. Other hosts get HTTP 403.
+        type: list
+        elements: str
+        default: [agents]
       chroma_answer_seconds:
         description: Request timeout, in seconds. A graceful shutdown waits this long for in-flight requests.
         type: int

@@ -26,8 +26,8 @@ __chroma_url: "https://{{ __chroma_host }}:{{ chroma_port }}"
 __chroma_local_url: "http://127.0.0.1:{{ __chroma_local_port }}"
 # Collections and what is in them. Whoever is let in can't make or remove databases and tenants.
 __chroma_rules:
-  - {path: "{{ __chroma_collections }}", port: "{{ __chroma_local_port }}", hosts: true}
-  - {path: /api/v2/heartbeat, port: "{{ __chroma_local_port }}", hosts: true}
+  - {path: "{{ __chroma_collections }}", port: "{{ __chroma_local_port }}", hosts: true, host_groups: "{{ chroma_client_groups }}"}
+  - {path: /api/v2/heartbeat, port: "{{ __chroma_local_port }}", hosts: true, host_groups: "{{ chroma_client_groups }}"}
 __chroma_files:
   - {path: "{{ __chroma_settings_file | dirname }}", state: directory, mode: "0755"}
   - {path: "{{ __chroma_settings_file }}", content: "{{ lookup('sutazai.platform.template', 'chroma.yaml.j2') }}"}

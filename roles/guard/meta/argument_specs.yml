@@ -37,6 +37,12 @@ argument_specs:
             description: Whether clients with a certificate from the platform CA can access the path.
             type: bool
             default: false
+          host_groups:
+            description: >-
+              Limits C(hosts) to the members of these inventory groups and the proxy's own host. The proxy identifies a host by the subject of its
+              certificate. If omitted, every host of the platform has access.
+            type: list
+            elements: str
           queued:
             description: Whether to limit concurrent requests to O(main:guard_parallel) and queue the rest.
             type: bool

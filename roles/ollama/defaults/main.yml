@@ -6,6 +6,7 @@ ollama_artifact_member: bin/ollama
 ollama_artifact_sha256: ""
 ollama_address: "{{ platform_address }}"
 ollama_port: 11435
+ollama_client_groups: [agents]
 ollama_parallel: 1
 ollama_queue_maximum: 100
 ollama_queue_seconds: 60

@@ -84,6 +84,11 @@ argument_specs:
         description: TCP port on which Ollama listens.
         type: int
         default: 11435
+      ollama_client_groups:
+        description: Inventory groups whose hosts may connect to Ollama. Other hosts get HTTP 403.
+        type: list
+        elements: str
+        default: [agents]
       ollama_parallel:
         description: Maximum number of concurrent requests for each model. Each request needs memory for its own context.
         type: int

@@ -12,14 +12,14 @@ __ollama_files_directory: "{{ ollama_data_directory }}/files"
 __ollama_question: {model: "{{ ollama_models[0].name }}", prompt: "1", stream: false, options: {num_predict: 1}}
 # What needs a model, and what tells which there are. Other calls change models, which only this role does.
 __ollama_rules:
-  - {path: /api/generate, port: "{{ __ollama_local_port }}", hosts: true, queued: true}
-  - {path: /api/chat, port: "{{ __ollama_local_port }}", hosts: true, queued: true}
-  - {path: /api/embed, port: "{{ __ollama_local_port }}", hosts: true, queued: true}
-  - {path: /v1/chat/completions, port: "{{ __ollama_local_port }}", hosts: true, queued: true}
-  - {path: /v1/embeddings, port: "{{ __ollama_local_port }}", hosts: true, queued: true}
-  - {path: /api/version, port: "{{ __ollama_local_port }}", hosts: true}
-  - {path: /api/tags, port: "{{ __ollama_local_port }}", hosts: true}
-  - {path: /api/ps, port: "{{ __ollama_local_port }}", hosts: true}
+  - {path: /api/generate, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ ollama_client_groups }}", queued: true}
+  - {path: /api/chat, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ ollama_client_groups }}", queued: true}
+  - {path: /api/embed, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ ollama_client_groups }}", queued: true}
+  - {path: /v1/chat/completions, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ ollama_client_groups }}", queued: true}
+  - {path: /v1/embeddings, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ ollama_client_groups }}", queued: true}
+  - {path: /api/version, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ ollama_client_groups }}"}
+  - {path: /api/tags, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ ollama_client_groups }}"}
+  - {path: /api/ps, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ ollama_client_groups }}"}
 # Each file of each model: one in the format GGUF, or several as model hubs have them, which on a mirror begin with the model's name.
 __ollama_files: >-
   {%- set found = [] -%}
