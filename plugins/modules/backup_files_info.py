@@ -16,6 +16,11 @@ options:
     description: Name of the component, such as V(redis). Backup files are named C(<component>-<timestamp>.<extension>).
     type: str
     required: true
+  suffix:
+    description: File extension of the backups, such as V(rdb). Other files are ignored. By default, the extension of the backups that have metadata.
+    type: str
+    default: ""
+    version_added: 0.2.0
   directory:
     description: Directory that contains the backups.
     type: path
@@ -79,6 +84,7 @@ def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "component": {"type": "str", "required": True},
+            "suffix": {"type": "str", "default": ""},
             "directory": {"type": "path", "required": True},
             "by_host": {"type": "bool", "default": False},
             "host": {"type": "str", "default": ""},
@@ -96,7 +102,9 @@ def main() -> None:
             )
         directories = {name: os.path.join(directory, name) for name in sorted(os.listdir(directory))}
     backups = [
-        {"host": host, **backup} for host, path in directories.items() for backup in backup_files.found(path, component)
+        {"host": host, **backup}
+        for host, path in directories.items()
+        for backup in backup_files.found(path, component, module.params["suffix"])
     ]
     backups.sort(key=lambda backup: backup["time"], reverse=True)
     since = module.params["since"]

@@ -36,14 +36,18 @@ def seconds_of(stamp: str) -> float:
     return calendar.timegm(time.strptime(stamp, "%Y%m%dT%H%M%SZ"))
 
 
-def found(directory: str, component: str) -> list[dict]:
+def found(directory: str, component: str, suffix: str = "") -> list[dict]:
     """The backups in the directory, newest first.
 
-    The files that have a description show which suffix backups have. Others, such as an operator's checksums or encrypted copies, are ignored.
+    Without `suffix`, the files that have a description show which suffix backups have. Others, such as an operator's checksums or encrypted copies, are ignored.
     """
     present = set(os.listdir(directory)) if os.path.isdir(directory) else set()
     names = [name for name in present if time_of(name, component)]
-    if suffixes := tuple(os.path.splitext(name)[1] for name in names if name + ABOUT in present):
+    if (
+        suffixes := (f".{suffix}",)
+        if suffix
+        else tuple(os.path.splitext(name)[1] for name in names if name + ABOUT in present)
+    ):
         names = [name for name in names if name.endswith(suffixes)]
     backups = []
     for name in sorted(names, reverse=True):
@@ -127,7 +131,7 @@ def take(
         flush(directory)
     finally:
         remove(partial)
-    backups = [backup for backup in found(directory, component) if backup["name"].endswith(f".{suffix}")]
+    backups = found(directory, component, suffix)
     for backup in backups[keep:]:
         remove(backup["path"])
     kept = {backup["name"] for backup in backups[:keep]}

@@ -3,6 +3,7 @@
 - name: List the Chroma backups on this host
   sutazai.platform.backup_files_info:
     component: chroma
+    suffix: gz
     directory: "{{ __chroma_backup_directory }}"
     host: "{{ inventory_hostname }}"
   register: __chroma_backups
@@ -11,6 +12,7 @@
 - name: List the Chroma backups on the controller
   sutazai.platform.backup_files_info:
     component: chroma
+    suffix: gz
     directory: "{{ chroma_restore_from }}"
     by_host: true
   delegate_to: localhost

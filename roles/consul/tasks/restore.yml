@@ -3,6 +3,7 @@
 - name: List the Consul snapshots on this server
   sutazai.platform.backup_files_info:
     component: consul
+    suffix: snap
     directory: "{{ __consul_backup_directory }}"
     host: "{{ inventory_hostname }}"
   register: __consul_backups

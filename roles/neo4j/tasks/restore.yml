@@ -10,6 +10,7 @@
 - name: List the Neo4j backups on this host
   sutazai.platform.backup_files_info:
     component: neo4j
+    suffix: tar
     directory: "{{ __neo4j_backup_directory }}"
     host: "{{ inventory_hostname }}"
   register: __neo4j_backups
@@ -18,6 +19,7 @@
 - name: List the Neo4j backups on the controller
   sutazai.platform.backup_files_info:
     component: neo4j
+    suffix: tar
     directory: "{{ neo4j_restore_from }}"
     by_host: true
   delegate_to: localhost

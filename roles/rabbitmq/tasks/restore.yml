@@ -3,6 +3,7 @@
 - name: List the RabbitMQ backups on this node
   sutazai.platform.backup_files_info:
     component: rabbitmq
+    suffix: json
     directory: "{{ __rabbitmq_backup_directory }}"
     host: "{{ inventory_hostname }}"
   register: __rabbitmq_backups

@@ -3,6 +3,7 @@
 - name: List the Redis backups on this node
   sutazai.platform.backup_files_info:
     component: redis
+    suffix: rdb
     directory: "{{ __redis_backup_directory }}"
     host: "{{ inventory_hostname }}"
   register: __redis_backups
@@ -11,6 +12,7 @@
 - name: List the Redis backups on the controller
   sutazai.platform.backup_files_info:
     component: redis
+    suffix: rdb
     directory: "{{ redis_restore_from }}"
     by_host: true
   delegate_to: localhost

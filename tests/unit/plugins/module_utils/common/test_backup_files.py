@@ -94,6 +94,12 @@ def test_a_checksum_beside_a_backup_is_not_a_backup(tmp_path):
     assert [each["name"] for each in found(str(tmp_path), "redis")] == [taken["name"], undescribed.name]
 
 
+def test_a_checksum_is_not_a_backup_when_no_file_has_metadata(tmp_path):
+    for name in ("redis-20261124T220000Z.sha256", "redis-20261124T210000Z.rdb"):
+        (tmp_path / name).touch()
+    assert [each["name"] for each in found(str(tmp_path), "redis", "rdb")] == ["redis-20261124T210000Z.rdb"]
+
+
 def test_no_directory_has_no_backups(tmp_path):
     assert found(str(tmp_path / "missing"), "redis") == []
 
