@@ -27,6 +27,8 @@ RESPONSE_TOKENS = 7
 LIKE_SERVER = "node-2"
 #: Where tests/e2e/test_alertmanager.py listens.
 ALERT_WEBHOOK = "http://127.0.0.1:9999/people"
+#: API consumers that may act for one tenant only, for tests/e2e/test_access.py.
+CONSUMERS = {"alpha": 501, "beta": 502}
 #: What containers on one machine need beside the settings of a new inventory.
 OVERRIDES = Path(__file__).with_name("installed.yml")
 
@@ -57,11 +59,23 @@ def new_inventory_arguments(settings: Settings) -> list[str]:
     return [word for suffix, value in values.items() for word in ("-e", f"new_inventory{suffix}={value}")]
 
 
+def add_consumers(path: Path) -> None:
+    """Adds the restricted consumers. Each key is the SHA-256 of gateway_api_key followed by the consumer's name."""
+    added = "".join(
+        f"""    - {{name: {name}, keys: ["{{{{ (gateway_api_key ~ '{name}') | hash('sha256') }}}}"], tenants: [{tenant}]}}\n"""
+        for name, tenant in CONSUMERS.items()
+    )
+    before, upstreams, after = path.read_text(encoding="utf-8").partition("  upstreams:\n")
+    path.write_text(before + added + upstreams + after, encoding="utf-8")
+
+
 def ensure_inventory(console: Console, settings: Settings) -> None:
     """An inventory that exists is kept with its edits, so the lab grows as a platform does."""
     if not settings.inventory.exists():
         arguments = ("sutazai.platform.new_inventory", *new_inventory_arguments(settings))
         _ansible(console, settings, "ansible-playbook", *arguments, failure="new_inventory failed.")
+        if settings.size == "small":
+            add_consumers(settings.inventory / "group_vars" / "gateways.yml")
         console.note(f"new_inventory wrote {settings.inventory.relative_to(settings.checkout)}")
     listed, containers = settings.host_files
     try:

@@ -1,24 +1,32 @@
 """Installs the released commit and upgrades it to HEAD while clients write. It runs only when it is named: pytest -s tests/e2e/upgrade.py
 
 No other lab may be up. The upgrade changes Docker's configuration, so it also shows that site.yml restarts the agent hosts safely.
+The platform has API keys, and one agent has a backlog of tasks during the whole upgrade.
 """
 
 from __future__ import annotations
 
 import dataclasses
+import json
 import os
+import secrets
 import subprocess
+import threading
+import uuid
 
 import pytest
 import yaml
 
 from lab import inventory, settings
 from tests.e2e.conftest import CHECKOUT
-from tests.e2e.ledger import Edge, Ledger
+from tests.e2e.ledger import RETRY_AFTER_SECONDS, Edge, Ledger, eventually
 
 RELEASED = "f2d8f8c"
 REQUEST_PATH = "tests/e2e/platform_hosts.yml"
 VIP_INDEX = 60
+KEY, OTHER_KEY = secrets.token_hex(32), secrets.token_hex(32)
+TENANT, OTHER_TENANT = 7, 42
+QUEUED = 20
 
 
 def output(*command: object) -> str:
@@ -27,23 +35,67 @@ def output(*command: object) -> str:
 
 def make(lab: settings.Settings, target: str) -> None:
     environment = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "SIZE"))}
-    subprocess.run(["make", target], cwd=lab.checkout, env={**environment, "LAB_MORE_HOSTS": REQUEST_PATH}, check=True)
+    subprocess.run(
+        ["make", target], cwd=lab.checkout, env={**environment, "LAB_MORE_HOSTS": " ".join(lab.more_hosts)}, check=True
+    )
 
 
 @pytest.fixture
 def lab(tmp_path):
     output("git", "clone", CHECKOUT, tmp_path / "clone")
     output("git", "-C", tmp_path / "clone", "checkout", RELEASED)
-    lab = dataclasses.replace(settings.load(tmp_path / "clone"), size="full", more_hosts=(REQUEST_PATH,))
+    hosts = yaml.safe_load((tmp_path / "clone" / REQUEST_PATH).read_text())
+    hosts["all"]["vars"]["celery_inference_service_seconds"] = 0.5
+    hosts["all"]["children"]["gateways"]["vars"]["gateway_routes"]["consumers"] = [
+        {"name": "ledger", "keys": [KEY], "tenants": [TENANT]},
+        {"name": "other", "keys": [OTHER_KEY], "tenants": [OTHER_TENANT]},
+    ]
+    (tmp_path / "hosts.yml").write_text(yaml.safe_dump(hosts))
+    lab = dataclasses.replace(settings.load(tmp_path / "clone"), size="full", more_hosts=(str(tmp_path / "hosts.yml"),))
     yield lab
     make(lab, "lab-down")
 
 
 def clients(lab: settings.Settings) -> Ledger:
-    secrets, ca_file = yaml.safe_load(lab.secrets_file.read_text()), str(lab.state / "pki" / "ca.crt")
+    passwords, ca_file = yaml.safe_load(lab.secrets_file.read_text()), str(lab.state / "pki" / "ca.crt")
     members = [lab.address(host.index) for host in inventory.load(*lab.host_files) if "postgresql" in host.groups]
-    edge = Edge(lab.address(VIP_INDEX), ca_file, key="none", timeout_seconds=60)
-    return Ledger(edge, members, secrets["patroni_application_password"])
+    edge = Edge(lab.address(VIP_INDEX), ca_file, key=KEY, timeout_seconds=60)
+    return Ledger(edge, members, passwords["patroni_application_password"])
+
+
+def result(edge: Edge, task_id: str) -> dict:
+    status, body = edge.request("GET", f"/v1/tasks/{task_id}")
+    return json.loads(body) if status == 200 else {"status": status}
+
+
+class Backlog(threading.Thread):
+    """Keeps tasks of one agent queued, so that the new workers inherit messages."""
+
+    def __init__(self, edge: Edge) -> None:
+        super().__init__(daemon=True)
+        self.edge, self.stopping = edge, threading.Event()
+        self.accepted: list[str] = []
+        self.failed: list[object] = []
+
+    def run(self) -> None:
+        while not self.stopping.wait(0.25):
+            if len(self.accepted) < QUEUED or result(self.edge, self.accepted[-QUEUED])["status"] == "done":
+                self.submit(str(uuid.uuid4()))
+
+    def submit(self, task_id: str) -> None:
+        task = {"task_id": task_id, "tenant_id": TENANT, "agent_id": "backlog", "prompt": task_id}
+        for _attempt in range(2):
+            response = self.edge.request("POST", "/v1/tasks", task, Prefer="respond-async")
+            if response[0] == 202:
+                self.accepted.append(task_id)
+                return
+            self.stopping.wait(RETRY_AFTER_SECONDS)
+        self.failed.append(response)
+
+    def finish(self) -> None:
+        self.stopping.set()
+        self.join()
+        eventually(lambda: result(self.edge, self.accepted[-1])["status"] == "done", "the end of the backlog")
 
 
 def docker_start_times(lab: settings.Settings) -> set[str]:
@@ -55,11 +107,16 @@ def test_an_upgrade_from_the_released_commit_fails_no_request(lab):
     make(lab, "lab")
     before = docker_start_times(lab)
     with clients(lab) as ledger:
+        backlog = Backlog(ledger.edge)
+        backlog.start()
         ledger.wait_for_service()
         output("git", "-C", lab.checkout, "checkout", output("git", "-C", CHECKOUT, "rev-parse", "HEAD"))
         make(lab, "lab")
         ledger.wait_for_service()
-    print(f"\nupgrade from {RELEASED}: {ledger.figures()}")
+    backlog.finish()
+    print(f"\nupgrade from {RELEASED}: {ledger.figures()}; {len(backlog.accepted)} tasks in the backlog")
     assert ledger.losses() == {}
-    assert ledger.failed == []
+    assert ledger.failed == backlog.failed == []
+    assert [task_id for task_id in backlog.accepted if result(ledger.edge, task_id).get("output") != task_id] == []
+    assert result(dataclasses.replace(ledger.edge, key=OTHER_KEY), backlog.accepted[0])["status"] == "pending"
     assert before.isdisjoint(docker_start_times(lab))
