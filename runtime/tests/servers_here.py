@@ -23,6 +23,7 @@ import pika
 import pytest
 import yaml
 
+from sutazai_runtime.core.partitioning import backlog_name
 from sutazai_runtime.core.settings import BrokerSettings, RedisSettings, read_secret
 from tests.integration import rabbitmq_servers, redis_servers
 from tests.integration.ports import free_ports
@@ -122,8 +123,9 @@ def topology(broker: rabbitmq_servers.Node) -> Iterator[httpx.Client]:
         for entry in wanted["partitions"]:
             for number in range(entry["partitions"]):
                 name = entry["routing_key_pattern"].replace("{partition}", str(number))
-                quorum(name, **{"x-single-active-consumer": True})
-                bind(entry["exchange"], name, name)
+                for each in (name, backlog_name(name, 0), backlog_name(name, 1)):
+                    quorum(each, **{"x-single-active-consumer": True})
+                    bind(entry["exchange"], each, each)
         definition = {"dead-letter-exchange": dead, "delivery-limit": role["rabbitmq_delivery_limit"]}
         definition |= {"dead-letter-strategy": "at-least-once", "overflow": "reject-publish"}
         pattern = f"^(?!{dead}$)(?!celery)"
@@ -337,7 +339,12 @@ class ModelServer:
 
 @pytest.fixture
 def model_server() -> Iterator[ModelServer]:
-    model = ModelServer()
+    with serving(ModelServer()) as model:
+        yield model
+
+
+@contextlib.contextmanager
+def serving(model: ModelServer) -> Iterator[ModelServer]:
     thread = threading.Thread(target=model.server.serve_forever)
     thread.start()
     yield model

@@ -38,9 +38,9 @@ def waited(broker_settings, redis_settings, look_seconds: float, prompt: str, to
             await work
             while not service._early:
                 await asyncio.sleep(0.01)
-            answer = await service.wait(task_id, 120)
+            answer = await service.wait(task_id, request.tenant_id, 120)
         else:
-            answer, _ = await asyncio.gather(service.wait(task_id, 120), work)
+            answer, _ = await asyncio.gather(service.wait(task_id, request.tenant_id, 120), work)
         await service.close()
         return answer["output"]
 

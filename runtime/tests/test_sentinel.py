@@ -16,10 +16,12 @@ from redis.exceptions import NoPermissionError, RedisError
 from redis.sentinel import MasterNotFoundError
 from redis_move import Move, Old
 from servers_here import CHECKOUT, wait_for
+from test_answers import check_tenants_with_the_same_task_id
 
 from sutazai_runtime.agent.notifications import Notifications
 from sutazai_runtime.clients.sentinel import NotReplicated
 from sutazai_runtime.clients.state import State, WrongMode, agent_state, connect, task_answer
+from sutazai_runtime.clients.task_keys import TaskKeys
 from sutazai_runtime.core.settings import RedisSettings
 from sutazai_runtime.worker.answers import Answer, Answers
 from tests.integration import redis_servers
@@ -28,6 +30,10 @@ from tests.integration.redis_servers import PASSWORD, SentinelServers
 pytestmark = pytest.mark.skipif(not redis_servers.BINARY, reason="no redis-server: install Debian's")
 DONE = {"status": "done"}
 MASTER = "redis-1"
+
+
+def shared(task_id: str, channel: str = "") -> Answer:
+    return Answer(TaskKeys(task_id, None, scoped=False), DONE, channel)
 
 
 @contextlib.contextmanager
@@ -88,7 +94,7 @@ class Load:
                 if number:
                     self._state.first(task_answer(task), DONE)
                 else:
-                    answers.write([Answer(task, DONE, "", "agent")])
+                    answers.write([shared(task)])
                 self.acknowledged[number].append(task)
 
     def continues(self) -> None:
@@ -109,8 +115,8 @@ def test_one_host_serves_documents_results_and_streams(tmp_path: Path) -> None:
         assert state.update(agent_state("a"), lambda value: {**value, "step": 1}).version == 1
         assert next(state.follow(agent_state("a"), 60)).value == {"step": 1}
         client.hset(task_answer("taken"), "by", "another type")
-        written = Answers(state).write([Answer("t", DONE, "updates:x", "a"), Answer("taken", DONE, "updates:x")])
-        assert (written.refused, written.earlier) == ({"taken"}, {})
+        written = Answers(state).write([shared("t", "updates:x"), shared("taken", "updates:x")])
+        assert (written.refused, written.earlier) == ({shared("taken").keys}, {})
         assert state.first(task_answer("t"), {"status": "later"}) == DONE
         assert servers.call(MASTER, "EXISTS", "task:{t}:answer", "agent:{a}:state") == 2
         assert state.delete(task_answer("t"))
@@ -118,6 +124,7 @@ def test_one_host_serves_documents_results_and_streams(tmp_path: Path) -> None:
         for number, text in ((1, "a"), (2, "b"), (2, "b"), (3, "c")):  # one is sent twice, as after a timeout
             state.add_piece("t", "attempt", number, text, "")
         assert state.pieces("t") == ["attempt", "a", "b", "c"]
+        check_tenants_with_the_same_task_id(state)
 
         with pytest.raises(NoPermissionError):
             servers.call(MASTER, "SENTINEL", "FAILOVER", "redis", user="application", sentinel=True)
@@ -144,7 +151,7 @@ def test_a_result_is_not_acknowledged_announced_or_read_before_a_replica_has_it(
             servers.processes[name].send_signal(signal.SIGSTOP)
         for call in (
             lambda: state.first(key, DONE, channel="updates:x"),
-            lambda: Answers(state).write([Answer("t", DONE, "updates:x")]),  # a repetition, which changes nothing
+            lambda: Answers(state).write([shared("t", "updates:x")]),  # a repetition, which changes nothing
             lambda: state.first_of(key),
         ):
             with pytest.raises(NotReplicated):

@@ -1,7 +1,6 @@
 """Public import path for task requests and inference backends."""
 
 from sutazai_runtime.clients.inference import (
-    TOO_LONG,
     WHOLE,
     EchoBackend,
     Found,
@@ -13,6 +12,7 @@ from sutazai_runtime.clients.inference import (
     failed,
     usage,
 )
+from sutazai_runtime.clients.model_servers import TOO_LONG
 from sutazai_runtime.core.errors import Refused, TooLong, Unavailable
 from sutazai_runtime.schemas.task import LARGEST_TENANT, NAME, Backend, TaskRequest
 

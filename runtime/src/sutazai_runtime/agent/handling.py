@@ -10,7 +10,9 @@ from typing import Any
 
 from pydantic import ValidationError
 
+from sutazai_runtime.agent.reasons import public_reason
 from sutazai_runtime.agent.service import Answer, NotTaken, Overloaded, Service
+from sutazai_runtime.core.errors import client_error_of
 from sutazai_runtime.schemas.task import TaskRequest
 
 
@@ -41,6 +43,10 @@ class Outcome:
     task_id: str
     answer: Answer | None = field(default=None)
     tenant: int | None = None
+
+    def __post_init__(self) -> None:
+        if self.answer is not None and "reason" in self.answer:
+            object.__setattr__(self, "answer", {**self.answer, "reason": public_reason(str(self.answer["reason"]))})
 
     @property
     def url(self) -> str:
@@ -113,11 +119,7 @@ def outcome_of(task_id: str, request: TaskRequest, answer: Answer | None) -> Out
             "this task_id is already used by a different request. Use a new task_id",
             task_id=task_id,
         )
-    return Outcome(task_id, answer, request.tenant_id)
-
-
-async def find(service: Service, task_id: str) -> Outcome:
-    """To be replaced by `lookup.find`."""
-    known = parsed_id(task_id)
-    tenants = await service.tenants(known)
-    return Outcome(known, await service.find(known, min(tenants)) if tenants else None)
+    outcome = Outcome(task_id, answer, request.tenant_id)
+    if error := client_error_of(outcome.answer):
+        raise Problem(HTTPStatus.UNPROCESSABLE_ENTITY, str(error), task_id=task_id, code=error.code)
+    return outcome

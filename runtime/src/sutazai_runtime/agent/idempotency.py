@@ -1,10 +1,11 @@
 """How a request by OpenAI's API finds its task again: one that is repeated, and one that goes on with a broken stream.
 
-That API has no ids of tasks. Here an id is made of the occasion and of all that was asked, with the tenant. So nobody reaches another's task.
+That API has no task IDs, so the ID is a hash of the occasion and the request. The ID is no secret: the tenant in the Redis keys separates tenants.
 """
 
 from __future__ import annotations
 
+import re
 import uuid
 import zlib
 from collections.abc import Mapping
@@ -17,6 +18,7 @@ from sutazai_runtime.clients.streaming import Diverged
 from sutazai_runtime.schemas.task import TaskRequest
 
 KEY, LAST_EVENT = "Idempotency-Key", "Last-Event-ID"
+EVENT_ID = re.compile(r"([0-9a-f]{32})-([0-9a-f]{8})-([0-9]{1,12})-([0-9a-f]{1,8})")
 Task = TypeVar("Task", bound=TaskRequest)
 
 
@@ -48,11 +50,10 @@ class Place:
     def of(cls, headers: Mapping[str, str]) -> Place | None:
         if not headers.get(LAST_EVENT):
             return None
-        try:
-            occasion, task, characters, checksum = headers[LAST_EVENT].split("-")
-            return cls(uuid.UUID(occasion), task, int(characters), int(checksum, 16))
-        except ValueError:
-            raise Problem(HTTPStatus.BAD_REQUEST, f"{LAST_EVENT} must be the event_id of a streamed chunk") from None
+        if not (found := EVENT_ID.fullmatch(headers[LAST_EVENT])):
+            raise Problem(HTTPStatus.BAD_REQUEST, f"{LAST_EVENT} must be the event_id of a streamed chunk")
+        occasion, task, characters, checksum = found.groups()
+        return cls(uuid.UUID(occasion), task, int(characters), int(checksum, 16))
 
     def after(self, text: str) -> Place:
         checksum = zlib.crc32(text.encode(errors="surrogatepass"), self.checksum)

@@ -27,6 +27,7 @@ from sutazai_runtime.clients.state import PIECES, State
 from sutazai_runtime.clients.streaming import Growing
 from sutazai_runtime.clients.task_keys import TaskKeys
 from sutazai_runtime.core import tracing
+from sutazai_runtime.core.errors import reason_of
 from sutazai_runtime.core.routing import IN_ORDER, UNORDERED
 from sutazai_runtime.schemas.task import Backend, TaskRequest
 
@@ -66,6 +67,9 @@ class Service(Protocol):
 
     async def submit(self, task_id: str, request: TaskRequest, awaited: bool = True) -> None:
         """`awaited`: whether `wait` or `follow` comes next."""
+
+    async def send(self, task: str, tenant: int, task_id: str, arguments: Mapping[str, Any]) -> None:
+        """Queues a task of the platform by its name. `wait` returns its result."""
 
     async def wait(self, task_id: str, tenant: int, seconds: float) -> Answer | None: ...
 
@@ -122,13 +126,18 @@ class QueueService:
             return self._state
 
     async def submit(self, task_id: str, request: TaskRequest, awaited: bool = True) -> None:
-        arguments, notifications = request.model_dump(exclude={"task_id"}), self._listen()
+        task = IN_ORDER if request.in_order else UNORDERED
+        await self.send(task, request.tenant_id, task_id, request.model_dump(exclude={"task_id"}), awaited)
+
+    async def send(
+        self, task: str, tenant: int, task_id: str, arguments: Mapping[str, Any], awaited: bool = True
+    ) -> None:
+        notifications = self._listen()
         # Word of an answer goes to every node of Redis, so there is none for nobody.
         channel = notifications.channel if awaited else ""
         # What was told of this id before may have been deleted since.
-        keys = TaskKeys(task_id, request.tenant_id, submitted_at=time.time())
+        keys = TaskKeys(task_id, tenant, submitted_at=time.time())
         self._early.pop(keys.answer, None)
-        task = IN_ORDER if request.in_order else UNORDERED
         try:
             with tracing.span("publish", SpanKind.PRODUCER, task=task, id=task_id):
                 await self._publisher.publish(task, task_id, arguments, channel, self._patience_seconds, keys.headers())
@@ -309,6 +318,9 @@ class LocalService:
         while len(self._tasks) > REMEMBERED and next(iter(self._tasks.values())).done():
             self._tasks.popitem(last=False)
 
+    async def send(self, task: str, tenant: int, task_id: str, arguments: Mapping[str, Any]) -> None:
+        raise NotTaken(f"the task {task} needs workers, but SUTAZAI_AGENT_EXECUTION is local")
+
     async def _work(self, request: TaskRequest) -> Answer:
         loop = asyncio.get_running_loop()
         try:
@@ -317,7 +329,7 @@ class LocalService:
         # Whatever a backend raises is this task's failure and nobody else's.
         except Exception as error:
             log.warning("a task failed: %r", error)
-            return failed(request, f"{type(error).__name__}: {error}")
+            return failed(request, reason_of(error))
         finally:
             self._unfinished -= 1
 

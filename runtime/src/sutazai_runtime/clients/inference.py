@@ -14,10 +14,10 @@ import httpx
 
 from sutazai_runtime.clients.host_client import HostClient
 from sutazai_runtime.clients.memory.passages import Memory
-from sutazai_runtime.clients.model_servers import ModelServers
+from sutazai_runtime.clients.model_servers import ModelServers, error_for
 from sutazai_runtime.clients.state import State, agent_state, task_answer
 from sutazai_runtime.core import tracing
-from sutazai_runtime.core.errors import Refused, TooLong, Unavailable
+from sutazai_runtime.core.errors import Refused, Unavailable
 from sutazai_runtime.core.settings import CannotStart, InferenceSettings
 from sutazai_runtime.schemas.messages import Chat
 from sutazai_runtime.schemas.task import Backend, TaskRequest
@@ -25,7 +25,6 @@ from sutazai_runtime.schemas.task import Backend, TaskRequest
 Found = TypeVar("Found")
 # Otherwise Ollama leaves out what doesn't fit into the context, and answers as if it had read it all.
 WHOLE = {"truncate": False}
-TOO_LONG = "exceeds the context length"
 
 
 class EchoBackend:
@@ -143,13 +142,9 @@ class HttpBackend:
                 if answer.status_code == 200:
                     stack.push(attempt.pop_all())
                     return answer
-                text = answer.read().decode(errors="replace")[:200]
-                said = f"the model server returned {answer.status_code}: {text}"
-                if TOO_LONG in text:
-                    raise TooLong("the prompt exceeds the model's context length. Send a shorter prompt")
-                if answer.status_code != 429 and answer.status_code < 500:
-                    raise Refused(said)
-                problem = Unavailable(said)
+                problem = error_for(answer.status_code, answer.read().decode(errors="replace"), path)
+                if isinstance(problem, Refused):
+                    raise problem
         raise problem
 
 
@@ -188,6 +183,7 @@ def failed(request: TaskRequest, reason: str) -> dict[str, Any]:
     return {
         "status": "failed",
         "reason": reason,
+        "answered_at": time.time(),
         "request": request.digest(),
         "tenant": request.tenant_id,
         "agent": request.agent_id,

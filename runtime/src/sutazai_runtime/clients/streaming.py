@@ -39,6 +39,11 @@ class Pieces:
             # The model may pause after this word.
             threading.Timer(due, self._tell).start()
 
+    def close(self) -> None:
+        """Stops a pending timer from storing text after the task has ended or was erased. The result has the whole text."""
+        with self._lock:
+            self._silent = True
+
     def _tell(self) -> None:
         with self._lock:
             if not self._text or self._silent:

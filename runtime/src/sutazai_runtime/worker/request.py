@@ -29,6 +29,8 @@ class Request(CeleryRequest):  # type: ignore[misc]  # celery has no types
     def on_timeout(self, soft: bool, timeout: float) -> None:
         # A worker that has to end at once ends its tasks in this way, too: those aren't to blame.
         self.timed_out = not soft and not state.should_terminate
+        # Celery calls the task's hooks without its request. They need the message's headers and reply channel.
+        self.task.push_request(self.request_dict)
         try:
             super().on_timeout(soft, timeout)
         except Exception:
@@ -36,6 +38,11 @@ class Request(CeleryRequest):  # type: ignore[misc]  # celery has no types
             logger.exception("Cannot store the result of the timed-out task %s, so the task is requeued", self.id)
             self.timed_out = False
             self.reject(requeue=True)
+        finally:
+            self.task.pop_request()
 
     def reject(self, requeue: bool = False) -> None:
-        super().reject(requeue=requeue and not self.timed_out)
+        if self.timed_out and self.task.request.get("erased"):
+            self.acknowledge()
+        else:
+            super().reject(requeue=requeue and not self.timed_out)

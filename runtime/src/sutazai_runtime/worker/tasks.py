@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
 from collections.abc import Mapping
 from typing import Any
 
 from celery import Celery, Task
+from celery.exceptions import Ignore
 from celery.signals import task_postrun, task_prerun
 from celery.utils.log import get_task_logger
 from opentelemetry import context, trace
@@ -15,13 +17,14 @@ from redis.exceptions import RedisError
 
 from sutazai_runtime.clients import state as shared
 from sutazai_runtime.clients.broker.recorder import record_now
+from sutazai_runtime.clients.erasure.marks import Submission, drop_erased
 from sutazai_runtime.clients.inference import answered, backend_of, failed
 from sutazai_runtime.clients.memory.passages import memory_of
 from sutazai_runtime.clients.results import results_of
 from sutazai_runtime.clients.streaming import Pieces
 from sutazai_runtime.clients.task_keys import TaskKeys
 from sutazai_runtime.core import tracing
-from sutazai_runtime.core.errors import Unavailable
+from sutazai_runtime.core.errors import InvalidRequest, Unavailable, reason_of
 from sutazai_runtime.core.routing import HEALTH, IN_ORDER, UNORDERED, TaskSettings
 from sutazai_runtime.core.settings import InferenceSettings, MemorySettings, RedisSettings
 from sutazai_runtime.schemas.chat import ChatRequest
@@ -116,26 +119,46 @@ def register(app: Celery, settings: TaskSettings, tools: Tools) -> None:
         retry_backoff_max = settings.longest_pause_seconds
         retry_jitter = True
 
+        def drop_if_erased(self, task_id: str, request: TaskRequest) -> bool:
+            """Whether the task was erased. Then it must leave no result, history row, retry or dead letter."""
+            submitted_at = TaskKeys.of(task_id, self.request, request).submitted_at
+            submission = Submission(task_id, request, submitted_at, who_waits(self.request))
+            self.request.erased = bool(drop_erased(tools.state, tools.backend.memory, [submission]))
+            return bool(self.request.erased)
+
         def on_failure(self, exc: Exception, task_id: str, args: object, kwargs: dict[str, Any], einfo: object) -> None:
-            request, reason = request_of(kwargs), f"{type(exc).__name__}: {exc}"
+            request = request_of(kwargs)
             keys = TaskKeys.of(task_id, self.request, request)
-            answer = write_one(tools.state, Answer(keys, failed(request, reason), who_waits(self.request)))
+            answer = write_one(tools.state, Answer(keys, failed(request, reason_of(exc)), who_waits(self.request)))
             try:
-                tools.record(app, task_id, request, answer)
+                if not self.drop_if_erased(task_id, request):
+                    tools.record(app, task_id, request, answer)
             except Unavailable as error:
                 log.error("cannot record the failed task %s in the history: %s", task_id, error)
 
-    def infer(task: Task, **request: Any) -> None:
+    def infer(task: Inference, **arguments: Any) -> None:
         with tracing.span("work", SpanKind.CONSUMER, task=task.name, id=task.request.id):
             task_id, channel = task.request.id, who_waits(task.request)
-            asked = request_of(request)
-            keys = TaskKeys.of(task_id, task.request, asked)
+            request = request_of(arguments).model_copy(update={"task_id": task_id})
+            if task.drop_if_erased(task_id, request):
+                return
+            keys = TaskKeys.of(task_id, task.request, request)
             pieces = Pieces(tools.state, task_id, channel, keys.tenant if keys.scoped else None)
             earlier = results_of(tools.state, [keys]).get(keys)
-            value = earlier or answered(tools.backend, asked, pieces.add)
+            try:
+                with contextlib.closing(pieces):
+                    value = earlier or answered(tools.backend, request, pieces.add)
+            except InvalidRequest as error:
+                # The Celery task succeeds, so that a client's mistake leaves no dead letter.
+                value = failed(request, reason_of(error))
+            except Exception:
+                if task.drop_if_erased(task_id, request):
+                    return
+                raise
             answer = write_one(tools.state, Answer(keys, value, channel, is_last_task=not earlier))
-            # If that fails, the task is tried again, and finds its answer.
-            tools.record(app, task_id, asked, answer)
+            if not task.drop_if_erased(task_id, request):
+                # If this fails, the task is retried and finds its result.
+                tools.record(app, task_id, request, answer)
 
     for name in (IN_ORDER, UNORDERED):
         app.task(infer, base=Inference, bind=True, name=name, shared=False)
@@ -154,9 +177,11 @@ def limit_deliveries(app: Celery, settings: TaskSettings) -> None:
     """
 
     class Limited(Task):  # type: ignore[misc]  # Celery has no types
-        def before_start(self, task_id: str, args: object, kwargs: object) -> None:
+        def before_start(self, task_id: str, args: object, kwargs: dict[str, Any]) -> None:
             """An error here is the task's failure, but isn't repeated as one of `run` may be: each repetition would be counted anew."""
             if (times := deliveries_before(self.request)) >= settings.deliveries:
+                if self.name in (IN_ORDER, UNORDERED) and self.drop_if_erased(task_id, request_of(kwargs)):
+                    raise Ignore
                 raise LostWorkers(
                     f"gave up after {times} deliveries: each time, the worker crashed (possibly out of memory) or lost its connection to RabbitMQ"
                 )
