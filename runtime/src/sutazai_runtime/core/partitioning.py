@@ -47,6 +47,11 @@ def partition_names(partitions: int = PARTITIONS, pattern: str = ROUTING_KEY_PAT
     return [pattern.replace("{partition}", str(number)) for number in range(partitions)]
 
 
+def backlog_name(partition: str, number: int) -> str:
+    """The name and routing key of one of a partition's backlog queues, as the collection's rabbitmq_topology declares them."""
+    return f"{partition}.backlog.{number}"
+
+
 _32, _64 = 0xFFFFFFFF, 0xFFFFFFFFFFFFFFFF
 _GOLDEN = 0x9E3779B9
 # How far each of the hash's nine mixing steps shifts; negative is to the left.

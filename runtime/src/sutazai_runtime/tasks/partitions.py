@@ -1,14 +1,12 @@
 """Public import path for the partition worker: `python -m sutazai_runtime.tasks.partitions`."""
 
+from sutazai_runtime.worker.backlog import Partition
+from sutazai_runtime.worker.delivery import Delivery, Headers, Outcome
 from sutazai_runtime.worker.partitions import (
     HELD_SECONDS,
     REDIS_ERRORS,
     REDIS_RETRIES,
     REDIS_SECONDS,
-    Delivery,
-    Headers,
-    Outcome,
-    Partition,
     Settled,
     Worker,
     log,

@@ -5,6 +5,7 @@ from __future__ import annotations
 import random
 import socket
 import ssl
+import time
 import urllib.parse
 from collections.abc import Mapping
 from typing import Any
@@ -15,6 +16,7 @@ from kombu.entity import Exchange, Queue
 from opentelemetry.trace import SpanKind
 
 from sutazai_runtime.clients.broker import transport
+from sutazai_runtime.clients.task_keys import SUBMITTED_HEADER
 from sutazai_runtime.core import tracing
 from sutazai_runtime.core.routing import EXCHANGE, TaskSettings, checked, destination, unrouted
 from sutazai_runtime.core.settings import BrokerSettings, CannotStart, host_and_port, read_secret
@@ -97,7 +99,7 @@ def configuration(settings: TaskSettings) -> dict[str, Any]:
         "worker_cancel_long_running_tasks_on_connection_loss": True,
         "task_time_limit": settings.time_limit_seconds + GRACE_SECONDS,
         "task_soft_time_limit": settings.time_limit_seconds,
-        # Answers are in Redis by the task's id (inference.answer_once), not in a result backend, which doesn't know Redis Cluster.
+        # Answers are in Redis by the task's id (worker/answers.py), not in a result backend, which doesn't know Redis Cluster.
         "task_ignore_result": True,
         "task_serializer": "json",
         "accept_content": ["json"],
@@ -149,7 +151,7 @@ def publish(
     arguments: Mapping[str, object],
     timeout_seconds: float,
 ) -> None:
-    """Returns when the broker has the task. An id may be published again: it has one answer (inference.answer_once).
+    """Returns when the broker has the task. An id may be published again: it has one answer (worker/answers.py).
 
     For programs that publish now and then; publisher.py is for those that do so all the time.
     """
@@ -165,7 +167,7 @@ def publish(
                 task,
                 kwargs=dict(arguments),
                 task_id=task_id,
-                headers=tracing.passed_on(),
+                headers={**tracing.passed_on(), SUBMITTED_HEADER: time.time()},
                 producer=producer,
                 mandatory=True,
                 confirm_timeout=timeout_seconds,

@@ -47,6 +47,10 @@ class BrokerConnection:
     def worked(self) -> None:
         """Called after data from the broker, after `wake`, and at least every TICK_SECONDS."""
 
+    def idle_seconds(self) -> float:
+        """The longest time until the next call of `worked`."""
+        return TICK_SECONDS
+
     def closed(self) -> None:
         """The connection is gone, and with it whatever the broker hasn't confirmed."""
 
@@ -115,7 +119,7 @@ class BrokerConnection:
                 if self._stopping.is_set() and self.finished():
                     return
                 if not self._pending(sock):
-                    for key, _ in either.select(TICK_SECONDS):
+                    for key, _ in either.select(self.idle_seconds()):
                         if key.fileobj is self._wake_reader:
                             self._wake_reader.recv(4096)
                 # All that is there, a frame at a time.
