@@ -20,7 +20,11 @@ import uvicorn
 import uvloop
 from pydantic import ValidationError
 
+from sutazai_runtime.agent import audit
+from sutazai_runtime.agent.access import Access
 from sutazai_runtime.agent.http import Health, create_http
+from sutazai_runtime.agent.identity import IdentitySettings, Verifier
+from sutazai_runtime.agent.protocol import LimitedProtocol
 from sutazai_runtime.agent.rpc import Rpc
 from sutazai_runtime.agent.service import LocalService, QueueService, Service
 from sutazai_runtime.agent.settings import AgentSettings
@@ -120,6 +124,7 @@ def history_of(settings: AgentSettings) -> History | None:
 
 
 async def serve(settings: AgentSettings, service: Service, backend: str, history: History | None) -> None:
+    verifier = Verifier(IdentitySettings.load())
     loop, health = asyncio.get_running_loop(), Health()
     asked, hurried = asyncio.Event(), asyncio.Event()
 
@@ -130,7 +135,8 @@ async def serve(settings: AgentSettings, service: Service, backend: str, history
         loop.add_signal_handler(number, stop)
     http = Server(
         uvicorn.Config(
-            create_http(settings, service, health, backend, history),
+            Access(create_http(settings, service, health, backend, history), verifier),
+            http=LimitedProtocol,
             access_log=False,
             log_config=None,
             timeout_graceful_shutdown=settings.drain_seconds,
@@ -139,7 +145,7 @@ async def serve(settings: AgentSettings, service: Service, backend: str, history
         )
     )
     listener = listening(settings)
-    rpc = Rpc(settings, service) if settings.grpc_port else None
+    rpc = Rpc(settings, service, verifier) if settings.grpc_port else None
     if rpc:
         await rpc.start()
     serving = asyncio.create_task(http.serve([listener]))
@@ -164,6 +170,7 @@ async def serve(settings: AgentSettings, service: Service, backend: str, history
 def main(arguments: Sequence[str] | None = None) -> None:
     tracing.name_in_logs()
     logging.basicConfig(level=logging.INFO, format="%(levelname)s %(name)s: %(message)s trace=%(trace)s")
+    audit.to_stdout()
     given = options(sys.argv[1:] if arguments is None else arguments)
     try:
         settings = with_options(AgentSettings.load(), given)

@@ -31,7 +31,7 @@ def ranges_of(text: str) -> Ranges:
         if not found:
             raise Problem(HTTPStatus.UNAUTHORIZED, "the caller's identity has an invalid list of tenants")
         ranges.append((int(found[1]), int(found[2] or found[1])))
-    return tuple(ranges)
+    return tuple(sorted(ranges))
 
 
 @dataclass

@@ -20,6 +20,7 @@ import dns.rdatatype
 import grpc
 import grpc.aio
 
+from sutazai_runtime.agent.identity import Signer
 from sutazai_runtime.agent.rpc import SERVICE
 
 log = logging.getLogger(__name__)
@@ -92,8 +93,16 @@ class Agents:
         answer = await TasksStub(agents).Submit(request, timeout=30, wait_for_ready=True)
     """
 
-    def __init__(self, name: str, nameserver: str = "", interval_seconds: float = INTERVAL_SECONDS) -> None:
-        """The host's name servers are asked, or one at `address:port`."""
+    def __init__(
+        self,
+        name: str,
+        nameserver: str = "",
+        interval_seconds: float = INTERVAL_SECONDS,
+        *,
+        signer: Signer | None = None,
+    ) -> None:
+        """The host's name servers are asked, or one at `address:port`. A platform with API consumers requires `signer`."""
+        self._signer = signer
         self.name, self._interval = name, interval_seconds
         self._resolver = dns.asyncresolver.Resolver(configure=not nameserver)
         if nameserver:
@@ -124,6 +133,8 @@ class Agents:
             ends = None if timeout is None else asyncio.get_running_loop().time() + timeout
             if wait_for_ready:
                 await self._serving(timeout)
+            if self._signer:
+                options["metadata"] = (*(options.get("metadata") or ()), *self._signer.metadata(method))
             async with self._calling() as channel:
                 left = None if ends is None else max(0.0, ends - asyncio.get_running_loop().time())
                 return await channel.unary_unary(method, *serializers, **more)(

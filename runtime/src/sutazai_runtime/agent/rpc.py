@@ -2,33 +2,25 @@
 
 from __future__ import annotations
 
-from http import HTTPStatus
+import math
 from typing import Any
 
-import grpc
 import grpc.aio
 from grpc_health.v1 import health_pb2, health_pb2_grpc
 from grpc_health.v1._async import HealthServicer
-from opentelemetry.context import Context
-from opentelemetry.trace import SpanKind
 
 from sutazai_runtime.agent import tasks_pb2, tasks_pb2_grpc
-from sutazai_runtime.agent.handling import Outcome, Problem, find, parsed, submit
+from sutazai_runtime.agent.handling import Outcome, submit
+from sutazai_runtime.agent.identity import IdentitySettings, Verifier
+from sutazai_runtime.agent.lookup import find
+from sutazai_runtime.agent.parsing import invalid, parsed
+from sutazai_runtime.agent.rpc_access import CALLER, RpcAccess
 from sutazai_runtime.agent.service import Service
 from sutazai_runtime.agent.settings import AgentSettings
-from sutazai_runtime.core import tracing
 from sutazai_runtime.core.settings import CannotStart
 from sutazai_runtime.schemas.memory import RecallRequest, plain
 
 SERVICE = "sutazai.agent.v1.Tasks"
-CODES = {
-    HTTPStatus.UNPROCESSABLE_ENTITY: grpc.StatusCode.INVALID_ARGUMENT,
-    HTTPStatus.NOT_FOUND: grpc.StatusCode.NOT_FOUND,
-    HTTPStatus.CONFLICT: grpc.StatusCode.ALREADY_EXISTS,
-    HTTPStatus.NOT_IMPLEMENTED: grpc.StatusCode.UNIMPLEMENTED,
-    HTTPStatus.SERVICE_UNAVAILABLE: grpc.StatusCode.UNAVAILABLE,
-    HTTPStatus.GATEWAY_TIMEOUT: grpc.StatusCode.DEADLINE_EXCEEDED,
-}
 
 
 def answer_of(outcome: Outcome) -> tasks_pb2.Answer:
@@ -44,41 +36,27 @@ class Tasks(tasks_pb2_grpc.TasksServicer):
 
     async def Submit(self, request: Any, context: Any) -> tasks_pb2.Answer:
         body = {name: getattr(request, name) for name in ("tenant_id", "agent_id", "prompt", "recall")}
+        task = plain(parsed({**body, "task_id": request.task_id or None}, RecallRequest, self._settings))
+        CALLER.get().require(task.tenant_id)
         longest = self._settings.wait_seconds
-        wait = min(request.wait_seconds, longest) if request.HasField("wait_seconds") else longest
-        try:
-            with tracing.span("agent Submit", SpanKind.SERVER, caller(context)):
-                task = plain(parsed({**body, "task_id": request.task_id or None}, RecallRequest))
-                return answer_of(await submit(self._service, task, wait))
-        except Problem as problem:
-            return await refuse(context, problem)
+        wait = request.wait_seconds if request.HasField("wait_seconds") else longest
+        if math.isnan(wait) or wait < 0:
+            raise invalid((("wait_seconds",), "Input should be a number of 0 or more"))
+        return answer_of(await submit(self._service, task, min(wait, longest)))
 
     async def Get(self, request: Any, context: Any) -> tasks_pb2.Answer:
-        try:
-            with tracing.span("agent Get", SpanKind.SERVER, caller(context)):
-                return answer_of(await find(self._service, request.task_id))
-        except Problem as problem:
-            return await refuse(context, problem)
-
-
-def caller(context: Any) -> Context:
-    return tracing.came_with({key: value for key, value in context.invocation_metadata() if isinstance(value, str)})
-
-
-async def refuse(context: Any, problem: Problem) -> tasks_pb2.Answer:
-    # Does not return: grpc ends the call by an exception.
-    await context.abort(CODES.get(problem.status, grpc.StatusCode.UNKNOWN), problem.detail)
-    raise AssertionError("unreachable")
+        return answer_of(await find(self._service, request.task_id, CALLER.get(), request.tenant_id or None))
 
 
 class Rpc:
     """The server, and its health, which says that it doesn't serve before it stops."""
 
-    def __init__(self, settings: AgentSettings, service: Service) -> None:
+    def __init__(self, settings: AgentSettings, service: Service, verifier: Verifier | None = None) -> None:
         # What a client may send is limited as it is by HTTP.
         # Without so_reuseport a second agent on the same port would take half of the calls, unnoticed.
         self.server = grpc.aio.server(
-            options=[("grpc.max_receive_message_length", settings.max_body_bytes), ("grpc.so_reuseport", 0)]
+            interceptors=[RpcAccess(verifier or Verifier(IdentitySettings.load()))],
+            options=[("grpc.max_receive_message_length", settings.max_body_bytes), ("grpc.so_reuseport", 0)],
         )
         self.health = HealthServicer()
         health_pb2_grpc.add_HealthServicer_to_server(self.health, self.server)

@@ -24,7 +24,7 @@ _sym_db = _symbol_database.Default()
 
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n!sutazai_runtime/agent/tasks.proto\x12\x10sutazai.agent.v1\"\x91\x01\n\rSubmitRequest\x12\x11\n\ttenant_id\x18\x01 \x01(\x03\x12\x10\n\x08\x61gent_id\x18\x02 \x01(\t\x12\x0e\n\x06prompt\x18\x03 \x01(\t\x12\x0f\n\x07task_id\x18\x04 \x01(\t\x12\x19\n\x0cwait_seconds\x18\x05 \x01(\x01H\x00\x88\x01\x01\x12\x0e\n\x06recall\x18\x06 \x01(\rB\x0f\n\r_wait_seconds\"\x1d\n\nGetRequest\x12\x0f\n\x07task_id\x18\x01 \x01(\t\"l\n\x06\x41nswer\x12\x0f\n\x07task_id\x18\x01 \x01(\t\x12\x0e\n\x06status\x18\x02 \x01(\t\x12\x0e\n\x06output\x18\x03 \x01(\t\x12\x0e\n\x06reason\x18\x04 \x01(\t\x12\x0f\n\x07\x62\x61\x63kend\x18\x05 \x01(\t\x12\x10\n\x08recalled\x18\x06 \x03(\t2\x8b\x01\n\x05Tasks\x12\x43\n\x06Submit\x12\x1f.sutazai.agent.v1.SubmitRequest\x1a\x18.sutazai.agent.v1.Answer\x12=\n\x03Get\x12\x1c.sutazai.agent.v1.GetRequest\x1a\x18.sutazai.agent.v1.Answerb\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n!sutazai_runtime/agent/tasks.proto\x12\x10sutazai.agent.v1\"\x91\x01\n\rSubmitRequest\x12\x11\n\ttenant_id\x18\x01 \x01(\x03\x12\x10\n\x08\x61gent_id\x18\x02 \x01(\t\x12\x0e\n\x06prompt\x18\x03 \x01(\t\x12\x0f\n\x07task_id\x18\x04 \x01(\t\x12\x19\n\x0cwait_seconds\x18\x05 \x01(\x01H\x00\x88\x01\x01\x12\x0e\n\x06recall\x18\x06 \x01(\rB\x0f\n\r_wait_seconds\"0\n\nGetRequest\x12\x0f\n\x07task_id\x18\x01 \x01(\t\x12\x11\n\ttenant_id\x18\x02 \x01(\x03\"l\n\x06\x41nswer\x12\x0f\n\x07task_id\x18\x01 \x01(\t\x12\x0e\n\x06status\x18\x02 \x01(\t\x12\x0e\n\x06output\x18\x03 \x01(\t\x12\x0e\n\x06reason\x18\x04 \x01(\t\x12\x0f\n\x07\x62\x61\x63kend\x18\x05 \x01(\t\x12\x10\n\x08recalled\x18\x06 \x03(\t2\x8b\x01\n\x05Tasks\x12\x43\n\x06Submit\x12\x1f.sutazai.agent.v1.SubmitRequest\x1a\x18.sutazai.agent.v1.Answer\x12=\n\x03Get\x12\x1c.sutazai.agent.v1.GetRequest\x1a\x18.sutazai.agent.v1.Answerb\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -34,9 +34,9 @@ if not _descriptor._USE_C_DESCRIPTORS:
   _globals['_SUBMITREQUEST']._serialized_start=56
   _globals['_SUBMITREQUEST']._serialized_end=201
   _globals['_GETREQUEST']._serialized_start=203
-  _globals['_GETREQUEST']._serialized_end=232
-  _globals['_ANSWER']._serialized_start=234
-  _globals['_ANSWER']._serialized_end=342
-  _globals['_TASKS']._serialized_start=345
-  _globals['_TASKS']._serialized_end=484
+  _globals['_GETREQUEST']._serialized_end=251
+  _globals['_ANSWER']._serialized_start=253
+  _globals['_ANSWER']._serialized_end=361
+  _globals['_TASKS']._serialized_start=364
+  _globals['_TASKS']._serialized_end=503
 # @@protoc_insertion_point(module_scope)

@@ -23,10 +23,12 @@ class SubmitRequest(_message.Message):
     def __init__(self, tenant_id: _Optional[int] = ..., agent_id: _Optional[str] = ..., prompt: _Optional[str] = ..., task_id: _Optional[str] = ..., wait_seconds: _Optional[float] = ..., recall: _Optional[int] = ...) -> None: ...
 
 class GetRequest(_message.Message):
-    __slots__ = ("task_id",)
+    __slots__ = ("task_id", "tenant_id")
     TASK_ID_FIELD_NUMBER: _ClassVar[int]
+    TENANT_ID_FIELD_NUMBER: _ClassVar[int]
     task_id: str
-    def __init__(self, task_id: _Optional[str] = ...) -> None: ...
+    tenant_id: int
+    def __init__(self, task_id: _Optional[str] = ..., tenant_id: _Optional[int] = ...) -> None: ...
 
 class Answer(_message.Message):
     __slots__ = ("task_id", "status", "output", "reason", "backend", "recalled")
