@@ -15,9 +15,10 @@ from sutazai_runtime.agent.callers import CONSUMER
 from sutazai_runtime.agent.http import Health, create_http
 from sutazai_runtime.agent.settings import AgentSettings
 from sutazai_runtime.clients.history.database import Away
-from sutazai_runtime.clients.history.reader import Entry
+from sutazai_runtime.clients.history.queries import Entry
 
 IDS = [f"6f2c1a5e-0000-4000-8000-00000000000{number}" for number in range(5)]
+KEPT = {"not_deleted": ["memory", "dead_letters", "unrecorded_tasks"]}
 
 
 class Forgetful(Recorded):
@@ -27,7 +28,8 @@ class Forgetful(Recorded):
         super().__init__(answer)
         self.refusal, self.forgotten = error, []
 
-    async def forget(self, task_ids):
+    async def forget(self, tenant, task_ids):
+        assert tenant == 42
         if self.refusal:
             raise self.refusal
         self.forgotten += task_ids
@@ -45,9 +47,10 @@ class Kept:
             raise Away("10.20.0.41:6432 doesn't lead")
 
     async def find(self, task_id, may):
-        return done(output="Long ago.", tenant=42) if task_id in self.tasks.values() else None
+        return {42: done(output="Long ago.", tenant=42)} if task_id in self.tasks.values() and may(42) else {}
 
-    async def page(self, tenant, agent_id, before, most):
+    async def page(self, tenant, agent_id, before, most, most_bytes):
+        self.most_bytes = most_bytes
         self.check()
         self.asked.append((tenant, agent_id))
         newest = sorted((number for number in self.tasks if number < before), reverse=True) if tenant == 42 else []
@@ -64,9 +67,9 @@ class Kept:
         self.tasks = {number: each for number, each in self.tasks.items() if each not in task_ids}
 
 
-def ask(history, method="GET", path="/v1/history?tenant_id=42", service=None, **headers):
+def ask(history, method="GET", path="/v1/history?tenant_id=42", service=None, limits=None, **headers):
     async def run():
-        app = create_http(AgentSettings(), service or Forgetful(), Health(), "echo", history)
+        app = create_http(AgentSettings(**limits or {}), service or Forgetful(), Health(), "echo", history)
         transport = httpx.ASGITransport(app=app, raise_app_exceptions=False)
         async with httpx.AsyncClient(transport=transport, base_url="http://agent") as client:
             return await client.request(method, path, headers=headers)
@@ -91,8 +94,8 @@ def test_a_caller_has_its_own_tenants_history(method, tenant, status):
 
 
 def test_another_tenants_task_is_nobody_elses():
-    assert ask(Kept(), path=f"/v1/tasks/{IDS[0]}", **{CONSUMER: "billing;42"}).status_code == 200
-    assert ask(Kept(), path=f"/v1/tasks/{IDS[0]}", **{CONSUMER: "other;7"}).status_code == 404
+    assert ask(Kept(), path=f"/v1/tasks/{IDS[0]}", **{CONSUMER: "billing;42"}).json()["status"] == "done"
+    assert ask(Kept(), path=f"/v1/tasks/{IDS[0]}", **{CONSUMER: "other;7"}).json()["status"] == "pending"
 
 
 def test_pages_lead_to_all_tasks():
@@ -121,6 +124,16 @@ def test_a_wrong_question_is_answered_with_what_is_wrong(query):
     assert answer.status_code == 422 and answer.json()["errors"]
 
 
+def test_pages_and_exports_follow_the_configured_limits():
+    limits, history = {"max_history_page_tasks": 2, "max_history_page_bytes": 70_000}, Kept()
+    assert len(ask(history, limits=limits).json()["tasks"]) == 2 and history.most_bytes == 70_000
+    assert ask(history, path="/v1/history?tenant_id=42&limit=2", limits=limits).status_code == 200
+    assert ask(history, path="/v1/history?tenant_id=42&limit=3", limits=limits).status_code == 422
+    exported = Kept()
+    ask(exported, path="/v1/history/export?tenant_id=42", limits=limits)
+    assert (len(exported.asked), exported.most_bytes) == (3, 70_000)
+
+
 def test_a_database_that_is_away_is_said_without_its_address():
     answer = ask(Kept(away=1))
     assert (answer.status_code, answer.headers["retry-after"]) == (503, "1")
@@ -128,7 +141,6 @@ def test_a_database_that_is_away_is_said_without_its_address():
 
 
 def test_an_export_has_a_line_for_each_task_and_outlives_a_failover(monkeypatch):
-    monkeypatch.setattr(routes, "LARGEST_PAGE", 2)
     monkeypatch.setattr(routes, "PAUSE_SECONDS", 0)
 
     class Failing(Kept):
@@ -137,17 +149,19 @@ def test_an_export_has_a_line_for_each_task_and_outlives_a_failover(monkeypatch)
             self.away = 1
             return found
 
-    answer = ask(Failing(), path="/v1/history/export?tenant_id=42")
+    answer = ask(Failing(), path="/v1/history/export?tenant_id=42", limits={"max_history_page_tasks": 2})
     assert [json.loads(line)["task_id"] for line in answer.text.splitlines()] == IDS[::-1]
 
 
 def test_an_export_that_cannot_go_on_does_not_end_as_if_it_were_whole(monkeypatch):
-    monkeypatch.setattr(routes, "LARGEST_PAGE", 2)
     monkeypatch.setattr(routes, "EXPORT_PATIENCE_SECONDS", 0)
     history = Kept()
 
+    def page(before):
+        return history.page(42, None, before, 2, 9999)
+
     async def run():
-        pages = routes.lines(history, routes.Whose(tenant_id=42), *await history.page(42, None, 9, 2))
+        pages = routes.lines(page, *await page(9))
         assert len((await anext(pages)).splitlines()) == 2
         history.away = 100
         with pytest.raises(Away):
@@ -160,15 +174,15 @@ def test_what_is_deleted_is_forgotten_by_redis_first(monkeypatch):
     monkeypatch.setattr(routes, "DELETED_AT_ONCE", 2)
     history, redis = Kept(), Forgetful()
     one = f"/v1/history?tenant_id=42&task_id={IDS[2]}"
-    assert ask(history, "DELETE", one, redis).json() == {"deleted": 1, "complete": True}
-    assert ask(history, "DELETE", "/v1/history?tenant_id=7", redis).json() == {"deleted": 0, "complete": True}
+    assert ask(history, "DELETE", one, redis).json() == {"deleted": 1, "complete": True, **KEPT}
+    assert ask(history, "DELETE", "/v1/history?tenant_id=7", redis).json() == {"deleted": 0, "complete": True, **KEPT}
     refused = ask(history, "DELETE", service=Forgetful(error=OSError("away")))
     assert refused.status_code == 503 and len(history.tasks) == 4
-    assert ask(history, "DELETE", service=redis).json() == {"deleted": 4, "complete": True}
+    assert ask(history, "DELETE", service=redis).json() == {"deleted": 4, "complete": True, **KEPT}
     assert sorted(redis.forgotten) == IDS and not history.tasks
 
 
 def test_a_deletion_that_takes_long_says_that_there_is_more(monkeypatch):
     monkeypatch.setattr(routes, "DELETE_SECONDS", -1)
     monkeypatch.setattr(routes, "DELETED_AT_ONCE", 2)
-    assert ask(Kept(), "DELETE").json() == {"deleted": 2, "complete": False}
+    assert ask(Kept(), "DELETE").json() == {"deleted": 2, "complete": False, **KEPT}

@@ -15,17 +15,21 @@ import pytest
 from servers_here import environment, messages_in, partition_worker, wait_for, worker, working
 
 from sutazai_runtime.clients.broker.app import create_app
-from sutazai_runtime.clients.history import reader
+from sutazai_runtime.clients.erasure.marks import mark
+from sutazai_runtime.clients.history import queries, reader
 from sutazai_runtime.clients.history.database import Away
 from sutazai_runtime.clients.history.database import Database as Connection
+from sutazai_runtime.clients.history.queries import NEWEST
 from sutazai_runtime.clients.history.reader import History
 from sutazai_runtime.clients.inference import EchoBackend, answered
 from sutazai_runtime.clients.state import State, connect, task_answer
 from sutazai_runtime.core.partitioning import partition_names
 from sutazai_runtime.core.routing import IN_ORDER, UNORDERED, TaskSettings
 from sutazai_runtime.core.settings import BrokerSettings, HistorySettings
+from sutazai_runtime.history import table
 from sutazai_runtime.history.table import insert
-from sutazai_runtime.schemas.history import messages_of, row_of
+from sutazai_runtime.schemas.erasure import Scope
+from sutazai_runtime.schemas.history import agent_uuid, messages_of, row_of
 from sutazai_runtime.schemas.task import TaskRequest
 from tests.integration import postgresql_server
 
@@ -35,13 +39,16 @@ CREATE TABLE agent_data (id bigserial, agent_id uuid, tenant_id int, data jsonb,
     PARTITION BY RANGE (tenant_id);
 CREATE TABLE agent_data_tenant_1 PARTITION OF agent_data FOR VALUES FROM (1) TO (1000);
 CREATE TABLE agent_data_tenant_2 PARTITION OF agent_data FOR VALUES FROM (1000) TO (2000);
+ALTER TABLE agent_data ADD CHECK (tenant_id <> 1999 OR data ->> 'prompt' <> 'rejected');
 CREATE UNIQUE INDEX agent_data_task ON agent_data (task_id, tenant_id);
 CREATE INDEX agent_data_agent ON agent_data (tenant_id, agent_id, id);
+CREATE TABLE agent_data_overflow (id bigint, agent_id uuid, tenant_id int, data jsonb, created_at timestamp, task_id uuid,
+    PRIMARY KEY (tenant_id, id), UNIQUE (task_id, tenant_id));
 CREATE USER history;
-GRANT INSERT, SELECT (task_id, tenant_id) ON agent_data TO history;
+GRANT INSERT, SELECT, DELETE ON agent_data, agent_data_overflow TO history;
 GRANT USAGE ON SEQUENCE agent_data_id_seq TO history;
 CREATE USER history_reader;
-GRANT SELECT, DELETE ON agent_data TO history_reader;
+GRANT SELECT, DELETE ON agent_data, agent_data_overflow TO history_reader;
 """
 
 
@@ -152,7 +159,7 @@ def test_what_cannot_be_written_is_set_aside_alone(app, database, variables, top
     topology.delete("/queues/%2F/dead-letters/contents")
     with partition_worker(tmp_path, variables, *partition_names()):
         good = [send(app, number) for number in range(50)]
-        bad = [send(app, 1, "a\0b"), send(app, 1, tenant_id=5000)]
+        bad = [send(app, 1, "rejected", tenant_id=1999) for _ in range(2)]
         good += [send(app, number) for number in range(50)]
         wait_for(lambda: messages_in(broker_settings, "history"), "nothing is recorded")
         with writer(tmp_path, variables):
@@ -186,34 +193,95 @@ def settings_of(database: Database, username: str) -> HistorySettings:
     return HistorySettings(nodes=nodes, database="postgres", username=username, tls=False)
 
 
-def test_the_reader_finds_pages_and_deletes_tasks_and_nothing_else(database):
+def row(task_id: str = "", **fields) -> str:
+    request = TaskRequest.model_construct(**{"agent_id": "a", "prompt": "Why?", **fields})
+    return row_of(task_id or str(uuid.uuid4()), request, answered(EchoBackend(), request))
+
+
+@pytest.fixture
+def write(database, redis_settings):
+    connection, state = Connection(settings_of(database, "history"), 5), State(connect(redis_settings))
+    yield lambda *messages: insert(connection, state, messages)
+    connection.close()
+
+
+@pytest.fixture
+def reading(database):
+    with contextlib.closing(Connection(settings_of(database, "history_reader"), 30)) as connection:
+        yield connection
+
+
+def test_rows_with_nul_or_without_a_partition_are_kept(write, reading):
+    prompts = {1600: "a\0b \\u0000 \\\0", 2**31 - 1: "no partition", 5000: "no partition either"}
+    message = f"[{','.join(row(tenant_id=tenant, prompt=prompt) for tenant, prompt in prompts.items())}]"
+    for _ in range(2):
+        assert write(message.replace("either", "\\ud800")) == {}
+    found = [[each.data["prompt"] for each in queries.page(reading, t, None, NEWEST, 9, 9999)[0]] for t in prompts]
+    assert found == [["a\ufffdb \\u0000 \\\ufffd"], ["no partition"], ["no partition \ufffd"]]
+    queries.delete(reading, 5000, queries.some(reading, 5000, "a", None, 9))
+    assert [len(queries.some(reading, tenant, None, None, 9)) for tenant in prompts] == [1, 1, 0]
+
+
+def test_a_page_is_limited_by_uncompressed_bytes(write, reading):
+    assert write(*(f"[{row(tenant_id=1601, prompt='x' * 100_000)}]" for _ in range(5))) == {}
+    for most_bytes, expected in ((450_000, [2, 2, 1]), (1, [1] * 5), (2_000_000, [5])):
+        sizes, before, more = [], NEWEST, True
+        while more:
+            entries, more = queries.page(reading, 1601, None, before, 5, most_bytes)
+            sizes, before = [*sizes, len(entries)], entries[-1].number
+        assert sizes == expected
+
+
+def test_agents_with_the_same_uuid_have_separate_histories(write, reading):
+    known_by = str(agent_uuid("name"))
+    tasks = {agent_id: str(uuid.uuid4()) for agent_id in ("name", known_by, known_by.upper())}
+    assert write(*(f"[{row(task, tenant_id=1602, agent_id=agent_id)}]" for agent_id, task in tasks.items())) == {}
+    for agent_id, task in tasks.items():
+        assert queries.some(reading, 1602, agent_id, None, 9) == [task]
+        assert [each.task_id for each in queries.page(reading, 1602, agent_id, NEWEST, 9, 9999)[0]] == [task]
+
+
+def test_a_row_from_before_an_erasure_is_not_kept(write, reading, redis_settings, monkeypatch):
+    state, task = State(connect(redis_settings)), str(uuid.uuid4())
+    queued, other = row(task, tenant_id=1603), row(tenant_id=1603, agent_id="other")
+    mark(state, Scope(tenant_id=1603, agent_id="a"), time.time())
+    assert write(f"[{queued},{other}]") == {}
+    assert queries.some(reading, 1603, "a", None, 9) == []
+    assert write(f"[{row(task, tenant_id=1603)}]") == write(f"[{queued}]") == {}
+    assert len(queries.some(reading, 1603, None, None, 9)) == 2, "another agent's, and a later task with the same ID"
+
+    def insert_during_an_erasure(*arguments, original=table._insert):
+        mark(state, Scope(tenant_id=1604), time.time())
+        original(*arguments)
+
+    monkeypatch.setattr(table, "_insert", insert_during_an_erasure)
+    assert write(f"[{row(tenant_id=1604)}]") == {}
+    assert queries.some(reading, 1604, None, None, 9) == []
+
+
+def test_the_reader_finds_pages_and_deletes_tasks_and_nothing_else(database, write):
     tasks = {
         str(uuid.uuid4()): TaskRequest(tenant_id=1500 + n % 2, agent_id=f"agent-{n % 4}", prompt="Why?")
         for n in range(20)
     }
     rows = [row_of(task, request, answered(EchoBackend(), request)) for task, request in tasks.items()]
-    connection = Connection(settings_of(database, "history"), 5)
     for _ in range(2):  # a message may come twice
-        assert insert(connection, list(messages_of(rows))) == {}
+        assert write(*messages_of(rows)) == {}
     database.sql("INSERT INTO agent_data (tenant_id, data) VALUES (1500, '{}')")  # another program's
-    odd = [
-        TaskRequest(tenant_id=1, agent_id="a", prompt="a\0b"),
-        TaskRequest(tenant_id=5000, agent_id="a", prompt="Why?"),
-    ]
-    wrong = [f"[{row_of(str(uuid.uuid4()), each, answered(EchoBackend(), each))}]" for each in odd] + ["no list"]
-    assert [*insert(connection, [*messages_of(rows), *wrong])] == wrong
+    wrong = [f"[{row(tenant_id=1999, prompt='rejected')}]", "no list", '[{"tenant_id":1}]']
+    assert [*write(*messages_of(rows), *wrong)] == wrong
 
     async def run():
         history = History(settings_of(database, "history_reader"))
         mine = [task for task, request in tasks.items() if request.tenant_id == 1500][::-1]
-        first, more = await history.page(1500, None, 2**63 - 1, 6)
-        rest, no_more = await history.page(1500, None, first[-1].number, 6)
+        first, more = await history.page(1500, None, NEWEST, 6, 9999)
+        rest, no_more = await history.page(1500, None, first[-1].number, 6, 9999)
         assert [each.task_id for each in first + rest] == mine and (more, no_more) == (True, False)
-        ones, _ = await history.page(1500, "agent-2", 2**63 - 1, 100)
+        ones, _ = await history.page(1500, "agent-2", NEWEST, 100, 9999)
         assert [each.task_id for each in ones] == [task for task in mine if tasks[task].agent_id == "agent-2"]
-        assert (await history.find(mine[0], lambda tenant: tenant == 1500))["output"] == "Why?"
-        assert (await history.find(mine[0], lambda tenant: tenant == 1501))["tenant"] == 1500
-        assert await history.find(str(uuid.uuid4()), lambda _tenant: True) is None
+        assert (await history.find(mine[0], lambda tenant: tenant == 1500))[1500]["output"] == "Why?"
+        assert await history.find(mine[0], lambda tenant: tenant == 1501) == {}
+        assert await history.find(str(uuid.uuid4()), lambda _tenant: True) == {}
         await history.delete(1500, await history.some(1500, "agent-2", None, 100))
         assert set(await history.some(1500, None, None, 100)) == {*mine} - {each.task_id for each in ones}
         await history.delete(1500, await history.some(1500, None, None, 100))
@@ -239,7 +307,7 @@ def test_a_database_that_hangs_is_away_for_all_who_ask_and_then_for_none(databas
             asked = await asyncio.gather(*(history.some(1, None, None, 1) for _ in range(9)), return_exceptions=True)
             assert {type(each) for each in asked} == {Away}
             assert sum("too many" in str(each) for each in asked) == 3
-            assert await history.find(task, lambda _tenant: True) is None
+            assert await history.find(task, lambda _tenant: True) == {}
         while True:
             with contextlib.suppress(Away):
                 await history.some(1, None, None, 1)

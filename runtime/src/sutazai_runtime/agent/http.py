@@ -19,6 +19,7 @@ from sutazai_runtime import __version__
 from sutazai_runtime.agent.body import body_of
 from sutazai_runtime.agent.callers import caller_of
 from sutazai_runtime.agent.embeddings import EmbeddingBody, add_embeddings
+from sutazai_runtime.agent.erasure import add_erasure
 from sutazai_runtime.agent.handling import Outcome, Problem, submit
 from sutazai_runtime.agent.history import add_history
 from sutazai_runtime.agent.lookup import find
@@ -29,6 +30,7 @@ from sutazai_runtime.agent.service import Service
 from sutazai_runtime.agent.settings import AgentSettings
 from sutazai_runtime.clients.history.reader import History
 from sutazai_runtime.core import tracing
+from sutazai_runtime.schemas.erasure import Scope as ErasureScope
 from sutazai_runtime.schemas.memory import ForgetRequest, RecallRequest, SearchRequest, StoreRequest, plain
 from sutazai_runtime.schemas.task import LARGEST_TENANT, TaskRequest
 
@@ -241,8 +243,9 @@ def create_http(
         outcome = await find(service, task_id, caller_of(request), tenant, history.find if history else None)
         return outcome_response(outcome, HTTPStatus.OK)
 
+    add_erasure(app, settings, service)
     if history:
-        add_history(app, history, service.forget)
+        add_history(app, settings, history, service.forget)
 
     bodies: dict[str, type[BaseModel]] = {
         "/v1/tasks": RecallRequest,
@@ -251,6 +254,7 @@ def create_http(
         "/v1/memory/passages": StoreRequest,
         "/v1/memory/search": SearchRequest,
         "/v1/memory/forget": ForgetRequest,
+        "/v1/erasures": ErasureScope,
     }
     add_openapi(app, bodies)
     return app

@@ -12,9 +12,10 @@ from pydantic import ValidationError
 
 from sutazai_runtime.clients.broker.app import create_app
 from sutazai_runtime.clients.history.database import Database
+from sutazai_runtime.clients.state import State, connect
 from sutazai_runtime.core import tracing
 from sutazai_runtime.core.routing import TaskSettings
-from sutazai_runtime.core.settings import BrokerSettings, CannotStart, HistorySettings
+from sutazai_runtime.core.settings import BrokerSettings, CannotStart, HistorySettings, RedisSettings
 from sutazai_runtime.history.writer import Writer
 
 # Of one batch. Nobody waits for it but the queue.
@@ -33,7 +34,8 @@ def main(arguments: Sequence[str] | None = None) -> None:
             raise CannotStart("SUTAZAI_HISTORY_QUEUE is not set. Set it to the name of the history queue")
         tracing.start("history", tracing.TracingSettings.load())
         app = create_app(TaskSettings.load(), BrokerSettings.load())
-        writer = Writer(app, given.hostname, settings.queue, Database(settings, STATEMENT_SECONDS))
+        database, redis = Database(settings, STATEMENT_SECONDS), RedisSettings.load()
+        writer = Writer(app, given.hostname, settings.queue, database, lambda: State(connect(redis)))
     except (CannotStart, ValidationError) as error:
         sys.exit(f"The history writer cannot start: {error}")
     for number in (signal.SIGTERM, signal.SIGINT):

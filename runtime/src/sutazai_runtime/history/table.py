@@ -1,35 +1,77 @@
-"""The table agent_data, as the role patroni completes it for the history."""
+"""Inserts rows into the history's tables, and keeps erased tasks out of them."""
 
 from __future__ import annotations
 
+import json
+from collections import defaultdict
 from collections.abc import Sequence
+from typing import LiteralString
 
 import psycopg
 
-from sutazai_runtime.clients.history.database import Database, is_hopeless
+from sutazai_runtime.clients.erasure.marks import Dated, erased
+from sutazai_runtime.clients.history.database import OVERFLOW, Database, is_hopeless
+from sutazai_runtime.clients.state import State
+from sutazai_runtime.schemas.history import Row, rows_in, storable
 
-# A task has one row, however often it is written. Messages are lists of rows.
-INSERT = """
-INSERT INTO agent_data (task_id, agent_id, tenant_id, data, created_at)
-SELECT (found ->> 'task_id')::uuid, (found ->> 'agent_id')::uuid, (found ->> 'tenant_id')::int, found -> 'data',
+# A task has one row, however often it is written.
+INSERT: LiteralString = """
+INSERT INTO {table} ({id_column} task_id, agent_id, tenant_id, data, created_at)
+SELECT {id_value} (found ->> 'task_id')::uuid, (found ->> 'agent_id')::uuid, (found ->> 'tenant_id')::int, found -> 'data',
        to_timestamp((found ->> 'answered_at')::float8) AT TIME ZONE 'UTC'
-FROM jsonb_array_elements(%s::jsonb) AS message, jsonb_array_elements(message) AS found
+FROM jsonb_array_elements(%s::jsonb) AS found
 ON CONFLICT (task_id, tenant_id) DO NOTHING
+"""
+INTO_PARTITION = INSERT.format(table="agent_data", id_column="", id_value="")
+# Both tables use one sequence, so that a tenant's rows keep their order when the tenant gets a partition.
+INTO_OVERFLOW = INSERT.format(
+    table=OVERFLOW, id_column="id,", id_value="nextval(pg_get_serial_sequence('agent_data', 'id')),"
+)
+# The time spares a later task that has the same ID.
+DELETE: LiteralString = """
+DELETE FROM {table} USING jsonb_array_elements(%s::jsonb) AS found
+WHERE tenant_id = (found ->> 0)::int AND task_id = (found ->> 2)::uuid
+  AND created_at <= to_timestamp((found ->> 3)::float8) AT TIME ZONE 'UTC'
 """
 
 
-def insert(database: Database, messages: Sequence[str]) -> dict[str, str]:
-    """Returns those that PostgreSQL will never take as they are, and why: a tenant without a partition, a character that it doesn't know."""
+def insert(database: Database, state: State, messages: Sequence[str]) -> dict[str, str]:
+    """Returns the messages that can never be written, with the reason for each."""
+    rows = {message: rows_in(message) for message in messages}
+    refused = {message: "it is not a list of history rows" for message, found in rows.items() if found is None}
+    valid = [row for found in rows.values() for row in found or ()]
+    dated = [Dated(row["tenant_id"], row["data"]["agent_id"], row["task_id"], row["answered_at"]) for row in valid]
     try:
-        database.run(INSERT, f"[{','.join(messages)}]")
+        _insert(database, [row for row, is_erased in zip(valid, erased(state, dated), strict=True) if not is_erased])
     except psycopg.Error as error:
         if not is_hopeless(error):
             raise
-        if len(messages) == 1:
-            # Not the whole error: that would have the row in it.
-            return {messages[0]: error.diag.message_primary or type(error).__name__}
-        refused: dict[str, str] = {}
-        for message in messages:
-            refused |= insert(database, [message])
-        return refused
-    return {}
+        if len(messages) > 1:
+            return {key: why for message in messages for key, why in insert(database, state, [message]).items()}
+        # The error's details would contain the row.
+        refused[messages[0]] = error.diag.message_primary or type(error).__name__
+    # An erasure may have started during the insertion, and missed the rows.
+    if late := [task for task, is_erased in zip(dated, erased(state, dated), strict=True) if is_erased]:
+        for table in database.tables():
+            database.run(DELETE.format(table=table), storable(json.dumps(late, ensure_ascii=False)))
+    return refused
+
+
+def _insert(database: Database, rows: list[Row]) -> None:
+    if not rows:
+        return
+    text = storable(json.dumps(rows, ensure_ascii=False))
+    try:
+        database.run(INTO_PARTITION, text)
+    except psycopg.errors.CheckViolation as error:
+        # A missing partition is the only such error that names no constraint.
+        if error.diag.constraint_name or OVERFLOW not in database.tables():
+            raise
+        by_tenant: dict[int, list[Row]] = defaultdict(list)
+        for row in rows:
+            by_tenant[row["tenant_id"]].append(row)
+        if len(by_tenant) == 1:
+            database.run(INTO_OVERFLOW, text)
+        else:
+            for of_tenant in by_tenant.values():
+                _insert(database, of_tenant)

@@ -10,6 +10,7 @@ import logging
 import threading
 import time
 from collections import deque
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -19,6 +20,7 @@ from sutazai_runtime.clients.broker.connection import BrokerConnection
 from sutazai_runtime.clients.broker.mailbox import answer_pings
 from sutazai_runtime.clients.broker.recorder import Recorder
 from sutazai_runtime.clients.history.database import Database
+from sutazai_runtime.clients.state import State
 from sutazai_runtime.core import tracing
 from sutazai_runtime.history.table import insert
 from sutazai_runtime.schemas.history import halves_of, traces_of
@@ -44,9 +46,12 @@ class Batch:
 
 
 class Writer(BrokerConnection):
-    def __init__(self, app: Celery, name: str, queue: str, database: Database) -> None:
+    def __init__(
+        self, app: Celery, name: str, queue: str, database: Database, connect_redis: Callable[[], State]
+    ) -> None:
         super().__init__(app)
         self._name, self._queue, self._database = name, queue, database
+        self._state = functools.cache(connect_redis)  # Redis may be unavailable at the start
         self._recorder = Recorder(queue)
         self._connection: Any = None
         self._channel: Any = None
@@ -151,7 +156,7 @@ class Writer(BrokerConnection):
         while True:
             try:
                 began = time.time_ns()
-                batch.refused = insert(self._database, batch.bodies)
+                batch.refused = insert(self._database, self._state(), batch.bodies)
                 for body in batch.bodies:
                     for traceparent in traces_of(body) if body not in batch.refused else ():
                         tracing.happened("postgresql", began, tracing.came_with({"traceparent": traceparent}))

@@ -1,6 +1,6 @@
 """What is kept of an answered task, as it goes through the queue. Pure functions.
 
-A message is a JSON list of rows, which PostgreSQL itself takes apart: nobody between the worker and the table has to.
+A message is a JSON list of rows.
 """
 
 from __future__ import annotations
@@ -14,11 +14,15 @@ from typing import Any
 
 from sutazai_runtime.schemas.task import TaskRequest
 
+Row = dict[str, Any]
+
 # RabbitMQ refuses messages above 16 MiB.
 LARGEST_ROW = 8 << 20
 LARGEST_MESSAGE = 1 << 20
 # The beginning of a row whose task is in a trace.
 TRACED = re.compile(r'\{"traceparent":"([0-9a-f-]+)","task_id":"')
+# In JSON text: an escaped backslash, which is skipped, or a character that jsonb rejects.
+UNSTORABLE = re.compile(r"(\\\\)|\\u0000|[\ud800-\udfff]")
 
 
 def agent_uuid(agent_id: str) -> uuid.UUID:
@@ -72,6 +76,30 @@ def messages_of(rows: Iterable[str]) -> Iterator[str]:
         size += len(row)
     if gathered:
         yield f"[{','.join(gathered)}]"
+
+
+def rows_in(message: str | bytes) -> list[Row] | None:
+    """None if the message is not a list of rows."""
+    try:
+        rows = json.loads(message, parse_constant=int)  # `int` rejects NaN and Infinity, as PostgreSQL does
+        valid = isinstance(rows, list) and all(
+            isinstance(row["tenant_id"], int)
+            and isinstance(row["data"]["agent_id"], str)
+            and isinstance(row["answered_at"], int | float)
+            and uuid.UUID(row["task_id"])
+            for row in rows
+        )
+    except (ValueError, TypeError, LookupError, AttributeError, RecursionError):
+        return None
+    return rows if valid else None
+
+
+def storable(text: str) -> str:
+    """Replaces NUL and lone surrogates in the output of `json.dumps(..., ensure_ascii=False)` with U+FFFD.
+
+    Otherwise PostgreSQL would reject the row and quote it in its log.
+    """
+    return UNSTORABLE.sub(lambda found: found[1] or "\ufffd", text)
 
 
 def traces_of(message: str) -> list[str]:

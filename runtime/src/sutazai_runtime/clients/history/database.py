@@ -16,6 +16,9 @@ CONNECT_SECONDS = 3
 # A host without power says nothing: its connection is given up after 8 s.
 SILENCE = {"keepalives_idle": 4, "keepalives_interval": 2, "keepalives_count": 2, "tcp_user_timeout": 8000}
 
+# The rows of tenants that have no partition in agent_data.
+OVERFLOW: LiteralString = "agent_data_overflow"
+
 log = logging.getLogger(__name__)
 
 
@@ -44,6 +47,7 @@ class Database:
         self._nodes = [host_and_port(node, "SUTAZAI_HISTORY_NODES") for node in settings.nodes]
         self._timeout = f"SET LOCAL statement_timeout = {int(statement_seconds * 1000)}"
         self._connection: psycopg.Connection[Any] | None = None
+        self._has_overflow = False
         if not self._nodes:
             raise CannotStart(
                 "SUTAZAI_HISTORY_NODES is empty. Set it to host:port of each PgBouncer or PostgreSQL server"
@@ -60,6 +64,12 @@ class Database:
                 # It has ended since it was used last, as after a failover.
                 log.info("reconnecting to PostgreSQL: %s", error)
         return self._run(query, parameters)
+
+    def tables(self) -> list[LiteralString]:
+        """The history's tables. A database that the role patroni does not manage may lack the second."""
+        if not self._has_overflow:
+            ((self._has_overflow,),) = self.run("SELECT to_regclass(%s) IS NOT NULL", OVERFLOW)
+        return ["agent_data", OVERFLOW] if self._has_overflow else ["agent_data"]
 
     def _run(self, query: LiteralString, parameters: Sequence[Any]) -> list[Any]:
         connection = self._connected()
@@ -78,6 +88,7 @@ class Database:
             raise Away(str(error).strip()) from error
 
     def close(self) -> None:
+        self._has_overflow = False
         if self._connection:
             self._connection.close()
             self._connection = None

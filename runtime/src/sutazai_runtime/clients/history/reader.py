@@ -7,16 +7,14 @@ import threading
 import time
 from collections.abc import Callable, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
-from dataclasses import dataclass
-from datetime import datetime
 from typing import Any, TypeVar
 
 import psycopg
 
+from sutazai_runtime.clients.history import queries
 from sutazai_runtime.clients.history.database import Away, Database
 from sutazai_runtime.core import tracing
 from sutazai_runtime.core.settings import HistorySettings
-from sutazai_runtime.schemas.history import agent_uuid
 
 T = TypeVar("T")
 # Each has a connection when it needs one.
@@ -30,32 +28,6 @@ SECONDS = 5.0
 FIND_SECONDS = 1.0
 # After a failure it isn't asked for so long about single tasks.
 REST_SECONDS = 5.0
-PAGE_BYTES = 4 << 20
-
-FIND = "SELECT tenant_id, data -> 'answer' FROM agent_data WHERE task_id = %s"
-# Rows without a task are other programs'. The newest come first, as many as a page holds.
-PAGE = """
-SELECT id, task_id::text, created_at, data, found FROM (
-    SELECT id, task_id, created_at, data, sum(pg_column_size(data)) OVER (ORDER BY id DESC) - pg_column_size(data) AS before,
-           count(*) OVER () AS found
-    FROM (SELECT id, task_id, created_at, data FROM agent_data
-          WHERE tenant_id = %s AND task_id IS NOT NULL AND (%s::uuid IS NULL OR agent_id = %s::uuid) AND id < %s
-          ORDER BY id DESC LIMIT %s) AS newest) AS page
-WHERE before < %s ORDER BY id DESC
-"""
-SOME = """
-SELECT task_id::text FROM agent_data
-WHERE tenant_id = %s AND task_id IS NOT NULL AND (%s::uuid IS NULL OR agent_id = %s::uuid) AND (%s::uuid IS NULL OR task_id = %s::uuid) LIMIT %s
-"""
-DELETE = "DELETE FROM agent_data WHERE tenant_id = %s AND task_id = ANY(%s::uuid[])"
-
-
-@dataclass(frozen=True)
-class Entry:
-    number: int  # grows with each
-    task_id: str
-    answered_at: datetime
-    data: dict[str, Any]
 
 
 class History:
@@ -67,32 +39,31 @@ class History:
         self._lock = threading.Lock()
         self._rests_until = 0.0
 
-    async def find(self, task_id: str, may: Callable[[int], bool]) -> dict[str, Any] | None:
-        """With its `tenant`; of two tasks with this id that of a tenant for whom one may ask. None also while the database is away."""
+    async def find(self, task_id: str, may: Callable[[int], bool]) -> dict[int, dict[str, Any]]:
+        """The results with this ID by tenant, for at most two permitted tenants. Empty while the database is unavailable."""
+
+        def find(database: Database) -> dict[int, dict[str, Any]]:
+            tenants = [tenant for tenant in queries.tenants_with(database, task_id) if may(tenant)][:2]
+            return {tenant: answer for tenant in tenants if (answer := queries.answer_of(database, tenant, task_id))}
+
         if time.monotonic() < self._rests_until:
-            return None
+            return {}
         try:
-            rows = await self._run(lambda database: database.run(FIND, task_id), FIND_SECONDS)
+            return await self._run(find, FIND_SECONDS)
         except Away:
             self._rests_until = time.monotonic() + REST_SECONDS
-            return None
-        found = sorted(rows, key=lambda row: not may(row[0]))
-        return {**found[0][1], "tenant": found[0][0]} if found else None
+            return {}
 
-    async def page(self, tenant: int, agent_id: str | None, before: int, most: int) -> tuple[list[Entry], bool]:
-        """The newest, and whether there may be more."""
-        agent = agent_uuid(agent_id) if agent_id else None
-        rows = await self._run(lambda database: database.run(PAGE, tenant, agent, agent, before, most, PAGE_BYTES))
-        return [Entry(*row[:4]) for row in rows], bool(rows) and (rows[0][4] == most or len(rows) < rows[0][4])
+    async def page(
+        self, tenant: int, agent_id: str | None, before: int, most: int, most_bytes: int
+    ) -> tuple[list[queries.Entry], bool]:
+        return await self._run(lambda database: queries.page(database, tenant, agent_id, before, most, most_bytes))
 
     async def some(self, tenant: int, agent_id: str | None, task_id: str | None, most: int) -> list[str]:
-        """Ids of tasks."""
-        agent = agent_uuid(agent_id) if agent_id else None
-        rows = await self._run(lambda database: database.run(SOME, tenant, agent, agent, task_id, task_id, most))
-        return [found for (found,) in rows]
+        return await self._run(lambda database: queries.some(database, tenant, agent_id, task_id, most))
 
     async def delete(self, tenant: int, task_ids: Sequence[str]) -> None:
-        await self._run(lambda database: database.run(DELETE, tenant, list(task_ids)))
+        await self._run(lambda database: queries.delete(database, tenant, task_ids))
 
     def close(self) -> None:
         self._threads.shutdown(wait=False, cancel_futures=True)
