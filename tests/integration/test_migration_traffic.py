@@ -189,7 +189,7 @@ def test_a_task_is_asked_for_where_it_was_accepted(address: Address) -> None:
     old.status, old.location = 202, "/v1/tasks/1"
     assert address.ask("POST", "/v1/tasks", "{}") == "old"
     address.module(share=100)
-    new.status, new.location = 202, "https://example.com/v1/tasks/2"
+    new.status, new.location = 202, "https://example.com/v1/tasks/2?tenant_id=42"
     assert address.ask("POST", "/v1/tasks", "{}") == "new"
     assert (address.ask(path="/v1/tasks/1"), address.ask(path="/v1/tasks/2")) == ("old", "new")
     address.module(share=0)
