@@ -34,6 +34,7 @@ celery_log_level: INFO
 celery_rabbitmq_nodes: "{{ groups['rabbitmq'] | map('extract', hostvars, 'platform_address') | map('regex_replace', '$', ':5671') | list }}"
 celery_rabbitmq_user: celery
 celery_rabbitmq_vhost: /
+celery_dead_letters: "{{ __celery_dead_letters }}"
 celery_rabbitmq_server_name: rabbitmq.service.consul
 celery_redis_nodes: "{{ groups['redis'] | map('extract', hostvars, 'platform_address') | map('regex_replace', '$', ':6379') | list }}"
 celery_redis_sentinels: "{{ __celery_redis_sentinels if __celery_redis_mode == 'sentinel' else [] }}"

@@ -102,8 +102,8 @@ argument_specs:
           concurrency_max:
             description: >-
               Maximum concurrency that the autoscaler may set under load (see C(autoscaler_worker_rules)). The default is C(concurrency), which
-              disables scaling. A partition never runs two tasks of the same agent concurrently. Without C(together), a partition runs only one task
-              at a time.
+              disables scaling. A partition never runs two tasks of one tenant's agent concurrently. With C(together), a worker exceeds its concurrency
+              by up to half, or by 2 tasks, for tenants below their equal share. Without C(together), a partition runs only one task at a time.
             type: int
           memory_max_bytes:
             description: Memory limit of the systemd unit, in bytes. Above the limit, the OOM killer terminates a process. V(0) means no limit.
@@ -136,6 +136,11 @@ argument_specs:
         description: RabbitMQ virtual host.
         type: str
         default: /
+      celery_dead_letters:
+        description: >-
+          Name of the dead-letter queue, from which an erasure removes tasks. An empty value means that there is no such queue. The default is
+          C(rabbitmq_dead_letters) of the first RabbitMQ host.
+        type: str
       celery_rabbitmq_server_name:
         description: TLS server name that each RabbitMQ node's certificate must contain.
         type: str

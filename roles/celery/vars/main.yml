@@ -8,6 +8,8 @@ __celery_unit: /etc/systemd/system/celery-worker@.service
 __celery_ping: /usr/local/lib/sutazai/celery-ping
 # What the runtime package adds between the soft and the hard limit of a task, and some time to say good-bye.
 __celery_stop_seconds: "{{ celery_time_limit_seconds | int + 15 + 30 }}"
+__celery_dead_letters: >-
+  {{ hostvars[(groups['rabbitmq'] | default([]) + [inventory_hostname]) | first].rabbitmq_dead_letters | default('dead-letters') }}
 
 __celery_plan_settings:
   queues: "{{ celery_queues }}"

@@ -23,6 +23,7 @@ from sutazai_runtime.core.settings import (
     MemorySettings,
     RedisSettings,
 )
+from sutazai_runtime.worker.erasure import register_erasure
 from sutazai_runtime.worker.tasks import Tools, limit_deliveries, register
 
 
@@ -44,6 +45,7 @@ def create_worker_app() -> Celery:
     backend_of(inference, memory_of(memory))
     app = create_app(settings, BrokerSettings.load())
     register(app, settings, Tools(RedisSettings.load(), inference, memory, HistorySettings.load().queue))
+    register_erasure(app)
     tracing.name_in_logs()
     app.conf.worker_log_format += " trace=%(trace)s"
     app.conf.worker_task_log_format += " trace=%(trace)s"
