@@ -52,6 +52,7 @@ class Backlog:
     moving: Delivery | None = None  # the original of the unconfirmed message, unless that is a marker
     confirmed: int = 0
     received: int = 0
+    closing: int = 0  # the marker that was published when the queue was empty
     retry_at: float = 0.0
 
     @property
@@ -87,6 +88,8 @@ class Partition:
     _id: str = field(default_factory=lambda: uuid.uuid4().hex)
     _published: int = 0
     _check_at: float = 0.0
+    _names: list[str] = field(default_factory=list)  # of the backlog queues
+    _channel: Any = None
 
     def open(self) -> None:
         self._names = self._find_backlogs()
@@ -129,8 +132,12 @@ class Partition:
 
     @property
     def full(self) -> bool:
-        held = self._held
-        return len(held) >= self.window and sum(each.queue == self.name for each in held) >= self.window
+        return sum(each.queue == self.name for each in self._held) >= self.window
+
+    @property
+    def may_move(self) -> bool:
+        """Whether the passing of SLOW_SECONDS can give `move` something to do."""
+        return self.full or any(each.tenant and self._movable(each.tenant) for each in self._backlogs or ())
 
     def finish(self, delivery: Delivery, dead: bool) -> None:
         """Acknowledges the task, or makes it a dead letter."""
@@ -217,15 +224,38 @@ class Partition:
                 # The return of this marker proves that the queue has no older message. A message count does not: it is 0 during a leader election.
                 self._send(backlog, None)
                 continue
-            if backlog.tenant and self._is_empty(backlog):
-                backlog.tenant = None
-            if not backlog.tenant and self.full and self._is_empty(backlog):
+            if backlog.tenant and not self._releasing(backlog):
+                self._copy_next(backlog)
+            elif not backlog.tenant and self.full and self._is_empty(backlog):
                 backlog.tenant = self._blocking_tenant()
-            if backlog.tenant and (movable := self._movable(backlog.tenant)):
-                self._send(backlog, movable[0])
+                self._copy_next(backlog)
 
     def _is_empty(self, backlog: Backlog) -> bool:
         return backlog.received >= backlog.confirmed and all(each.queue != backlog.name for each in self._held)
+
+    def _releasing(self, backlog: Backlog) -> bool:
+        """An empty queue is free when a marker has followed its acknowledgements. Until then, a crash could bring the tenant's tasks back."""
+        if backlog.closing == backlog.confirmed:
+            if backlog.received >= backlog.confirmed:
+                backlog.tenant, backlog.closing = None, 0
+        elif self._is_empty(backlog):
+            self._send(backlog, None)
+            backlog.closing = backlog.unconfirmed
+        else:
+            return False
+        return True
+
+    def _copy_next(self, backlog: Backlog) -> None:
+        """Copies nothing while the queue's last tasks finish quickly, so that a tenant with fast tasks leaves the queue again."""
+        if not backlog.tenant or not (movable := self._movable(backlog.tenant)):
+            return
+        held = [each for each in self._held if each.queue == backlog.name]
+        has_more = len(held) >= self.window and backlog.received < backlog.confirmed
+        if has_more or any(map(self._is_slow, (movable[0], *held))):
+            self._send(backlog, movable[0])
+
+    def _is_slow(self, delivery: Delivery) -> bool:
+        return self.clock() - delivery.received_at >= SLOW_SECONDS
 
     def _send(self, backlog: Backlog, delivery: Delivery | None) -> None:
         # Before publishing, because py-amqp runs the callbacks of pending messages when it publishes.
@@ -248,7 +278,7 @@ class Partition:
             return None
         moving = {backlog.tenant for backlog in backlogs}
         blocking = [each for each in self._movable() if each.tenant not in moving]
-        if not blocking or self.clock() - blocking[0].received_at < SLOW_SECONDS:
+        if not blocking or not self._is_slow(blocking[0]):
             return None
         return Counter(each.tenant for each in blocking).most_common(1)[0][0]
 

@@ -49,7 +49,6 @@ from sutazai_runtime.core.settings import (
     RedisSettings,
 )
 from sutazai_runtime.schemas.history import messages_of, row_of
-from sutazai_runtime.schemas.memory import StoreRequest
 from sutazai_runtime.schemas.task import Backend
 from sutazai_runtime.worker.answers import Answer, Answers
 from sutazai_runtime.worker.backlog import SLOW_SECONDS, Partition
@@ -144,7 +143,7 @@ class Worker(BrokerConnection):
         return not (self._started or self._unwritten or self._settled.tasks or self._recorder.busy)
 
     def idle_seconds(self) -> float:
-        return SLOW_SECONDS / 2 if any(partition.full for partition in self._partitions) else TICK_SECONDS
+        return SLOW_SECONDS / 2 if any(partition.may_move for partition in self._partitions) else TICK_SECONDS
 
     def worked(self) -> None:
         leaving = self._stopping.is_set()
@@ -205,7 +204,7 @@ class Worker(BrokerConnection):
         if not chosen:
             return
         known = results_of(self._state, [delivery.keys for delivery in chosen if delivery.keys])
-        erased = self._drop_erased([each for each in chosen if not isinstance(each.request, StoreRequest)])
+        erased = self._drop_erased(chosen)
         for delivery in chosen:
             delivery.started, delivery.began_at = True, time.monotonic()
             self._started[delivery.key] = delivery
@@ -217,29 +216,17 @@ class Worker(BrokerConnection):
                 threading.Thread(target=self._do_apart, args=(delivery,), daemon=True).start()
 
     def _drop_erased(self, deliveries: list[Delivery]) -> list[Delivery]:
-        """Uses only Redis. `_answer` deletes an erased task's passages, so that no other task waits for the vector store."""
-        dropped = drop_erased(self._state, None, [each.submission for each in deliveries]) if deliveries else set()
-        return [each for each in deliveries if dropped and each.submission in dropped]
-
-    def _answer(self, delivery: Delivery) -> Mapping[str, Any] | None:
-        """None if the task was erased."""
-        assert delivery.request
-        request = delivery.request.model_copy(update={"task_id": delivery.task_id})
-        if not isinstance(request, StoreRequest):
-            return answered(self._backend, request)
-        if drop_erased(self._state, self._backend.memory, [delivery.submission]):
-            return None
-        try:
-            answer = answered(self._backend, request)
-        finally:
-            erased = drop_erased(self._state, self._backend.memory, [delivery.submission])
-        return None if erased else answer
+        submissions = [each.submission for each in deliveries]
+        dropped = drop_erased(self._state, self._backend.memory, submissions) if submissions else set()
+        return [each for each, submission in zip(deliveries, submissions, strict=True) if submission in dropped]
 
     def _do(self, delivery: Delivery) -> Outcome:
+        assert delivery.request
         try:
             with trace.use_span(delivery.span):
-                return Outcome(self._answer(delivery))
-        except (Unavailable, RedisError, RedisClusterException) as error:
+                request = delivery.request.model_copy(update={"task_id": delivery.task_id})
+                return Outcome(answered(self._backend, request))
+        except Unavailable as error:
             if delivery.retries < self._settings.retries and self._repeated(delivery):
                 return Outcome(None)
             return delivery.failure(error)
