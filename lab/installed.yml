@@ -26,3 +26,6 @@ envoy_ignore_compatibility: true
 # All hosts start their daemons at once, on the same CPUs.
 celery_wait_seconds: 180
 patroni_health_timeout_seconds: 180
+
+# The tests and benchmarks connect from this machine, the gateway of the lab's network, to internal ports.
+firewall_trusted_sources: ["{{ lab_subnet_prefix }}.1"]

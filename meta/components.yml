@@ -1,7 +1,7 @@
 ---
 # The platform's components and their roles. Register a new role here; "Add a role" in CONTRIBUTING.md lists the other steps.
-# Preflight, certificates, status, drift detection, restarts, upgrades, drains, backups, secret rotation, `make lab-status` and the failure
-# bundle read this file through plugins/module_utils/common/components.py.
+# Preflight, the firewall, certificates, status, drift detection, restarts, upgrades, drains, backups, secret rotation, `make lab-status` and
+# the failure bundle read this file through plugins/module_utils/common/components.py.
 #
 # A role's operations are not listed here. They follow from its task files: backup.yml runs every role that has tasks/backup.yml,
 # drift.yml every role that has tasks/export.yml, and so on. Operations that loop over roles use the order of this file.
@@ -30,8 +30,16 @@
 #                      `amount_is_limit`: memory_set_by is a cgroup limit, which includes the overhead
 #   memory_set_by      variables, ending in _bytes or _mb, whose sum sets the role's memory as an absolute amount
 #   cpus               CPUs that agents may not reserve
-#   ports              `ports` (numbers, variables, or a variable plus an offset) and the processes that may listen on them (`held_by`).
-#                      `group` and `where` limit an entry to one group, or to hosts whose variables have these values
+#   ports              entries for preflight, the firewall and docs/ports.md, with these keys:
+#     ports            numbers, ranges, variables, a variable plus an offset, or `variable[].key` for a list of dictionaries
+#     held_by          processes that may listen on the ports. Preflight checks only the entries that have this key
+#     group, where     limit the entry to one group, or to hosts whose variables have these values
+#     sources          who may connect: inventory groups, `agent_containers`, or `ssh_sources`, `edge_clients`, `data_clients` and `operators`,
+#                      which are the firewall's variables, or a variable of the role that ends in _groups. Without this key, only the host itself may connect
+#     protocols        tcp (the default), udp, or vrrp and esp, which have no ports
+#     published        true for a container's ports, which Docker publishes on random ports of the host
+#     purpose          a few words for the manual
+#     tls, auth        true or the variable that enables TLS, and what a client must present. A missing key means none
 #   units              systemd units. The failure bundle collects their journals. For an `alone` component, the start time of the first unit
 #                      decides whether a rolling restart is still pending
 #   logs, packages     log files and package versions that the failure bundle collects
@@ -53,6 +61,18 @@ components:
       base: {memory_mb: 128, units: [systemd-timesyncd, chrony, systemd-sysctl]}
       pki: {units: [sutazai-pki-reload]}
 
+  - name: firewall
+    title: Firewall
+    groups: [all]
+    speaks: each
+    roles:
+      firewall:
+        only_if: firewall_enabled
+        ports: [{ports: [firewall_ssh_ports], purpose: SSH, sources: [ssh_sources], auth: SSH login}]
+        units: [sutazai-firewall, sutazai-firewall-rollback]
+        packages: [nftables]
+        ask: [nft list table inet sutazai_firewall]
+
   - name: consul
     title: Consul
     groups: [consul_servers]
@@ -66,8 +86,12 @@ components:
         memory_mb: {all: 64, consul_servers: 256}
         cpus: 0.1
         ports:
-          - {held_by: [consul], ports: [8301, 8500, 8501, 8502, 8503, 8600]}
-          - {held_by: [consul], ports: [8300, 8302], group: consul_servers}
+          - {held_by: [consul], ports: [8301], protocols: [tcp, udp], purpose: gossip, sources: [all], auth: gossip key}
+          - {held_by: [consul], ports: [8500, 8502, 8600]}
+          - {held_by: [consul], ports: [8501], purpose: API, sources: [all, operators], tls: true, auth: token (before Consul 1.17 none for the catalogue)}
+          - {held_by: [consul], ports: [8503], purpose: gRPC, sources: [all], tls: true, auth: token}
+          - {held_by: [consul], ports: [8300], group: consul_servers, purpose: RPC, sources: [all], tls: true, auth: host certificate}
+          - {held_by: [consul], ports: [8302], group: consul_servers}
         units: [consul, consul-dns, consul-snapshot, systemd-resolved, dnsmasq, unbound]
         metrics: [consul]
         packages: ["consul*"]
@@ -90,9 +114,17 @@ components:
         memory_set_by: [rabbitmq_memory_limit_bytes]
         cpus: 0.2
         ports:
-          - held_by: [beam.smp, rabbitmq-server, erl_child_setup]
-            ports: [rabbitmq_port, rabbitmq_plain_port, 25672, rabbitmq_management_port, rabbitmq_prometheus_port]
-          - {held_by: [epmd, systemd], ports: [4369]}
+          - {held_by: &erlang [beam.smp, rabbitmq-server, erl_child_setup], ports: [rabbitmq_port],
+             purpose: AMQP, sources: [all, data_clients, agent_containers], tls: true, auth: password}
+          - {held_by: *erlang, ports: [rabbitmq_plain_port],
+             purpose: AMQP, sources: [all, data_clients], auth: password}
+          - {held_by: *erlang, ports: [25672],
+             purpose: cluster traffic, sources: [rabbitmq], tls: rabbitmq_distribution_tls, auth: Erlang cookie}
+          - {held_by: *erlang, ports: [rabbitmq_management_port],
+             purpose: management, sources: [all, data_clients, operators], tls: true, auth: password}
+          - {held_by: *erlang, ports: [rabbitmq_prometheus_port], purpose: metrics, sources: [monitoring], tls: true}
+          - {held_by: [epmd, systemd], ports: [4369], purpose: node discovery, sources: [rabbitmq]}
+          - {ports: [35672-35682], purpose: command line tools, sources: [rabbitmq], tls: rabbitmq_distribution_tls, auth: Erlang cookie}
         units: [rabbitmq-server, epmd, rabbitmq-backup, rabbitmq-rejoin]
         metrics: [rabbitmq, queues]
         logs: ["/var/log/rabbitmq/*.log"]
@@ -114,10 +146,14 @@ components:
         memory_set_by: [redis_maxmemory_bytes]
         cpus: 0.1
         ports:
-          - {held_by: [redis-server, redis-check-aof], ports: [redis_port]}
-          - {held_by: [redis-server, redis-check-aof], ports: [redis_port + 10000], where: {redis_mode: cluster}}
-          - {held_by: [redis-server, redis-sentinel], ports: [redis_sentinel_port], where: {redis_mode: sentinel}}
+          - {held_by: [redis-server, redis-check-aof], ports: [redis_port],
+             purpose: data, sources: [all, data_clients, agent_containers], tls: true, auth: password}
+          - {held_by: [redis-server, redis-check-aof], ports: [redis_port + 10000], where: {redis_mode: cluster},
+             purpose: cluster bus, sources: [redis], tls: true, auth: host certificate}
+          - {held_by: [redis-server, redis-sentinel], ports: [redis_sentinel_port], where: {redis_mode: sentinel},
+             purpose: Sentinel, sources: [all, data_clients, agent_containers], tls: true, auth: password}
           - {held_by: [python3, systemd], ports: [redis_role_port], where: {redis_mode: sentinel}}
+          - {ports: [9121], purpose: metrics, sources: [monitoring], tls: true}
         units: [redis-server, redis-sentinel, redis-role, redis-backup]
         metrics: [redis]
         logs: ["/var/log/redis/*.log"]
@@ -138,8 +174,11 @@ components:
         memory_set_by: [patroni_memory_bytes]
         cpus: 0.2
         ports:
-          - {held_by: [postgres], ports: [patroni_postgresql_port]}
-          - {held_by: [patroni], ports: [patroni_rest_port]}
+          # The migration playbooks run on a Consul server.
+          - {held_by: [postgres], ports: [patroni_postgresql_port],
+             purpose: PostgreSQL, sources: [postgresql, backup, consul_servers, data_clients], tls: true, auth: password}
+          - {held_by: [patroni], ports: [patroni_rest_port],
+             purpose: API and metrics, sources: [postgresql, backup, consul_servers, monitoring], tls: true, auth: none for reading}
         units: [patroni, "postgresql@*", patroni-partitions]
         metrics: [postgresql]
         logs: ["/var/log/postgresql/*.log", "/var/log/patroni/*.log"]
@@ -148,7 +187,8 @@ components:
         ask: ["curl -sSk --max-time 3 https://127.0.0.1:8008/cluster"]
       pgbouncer:
         memory_mb: 32
-        ports: [{held_by: [pgbouncer], ports: [pgbouncer_port]}]
+        ports:
+          - {held_by: [pgbouncer], ports: [pgbouncer_port], purpose: PostgreSQL, sources: [all, data_clients, agent_containers], tls: true, auth: password}
         units: [pgbouncer]
         logs: [/var/log/postgresql/pgbouncer.log]
         packages: [pgbouncer]
@@ -157,7 +197,8 @@ components:
         groups: [backup, postgresql]
         only_with: backup
         memory_mb: 64
-        ports: [{held_by: [pgbackrest], ports: [pgbackrest_port]}]
+        ports:
+          - {held_by: [pgbackrest], ports: [pgbackrest_port], purpose: backups, sources: [postgresql, backup], tls: true, auth: host certificate}
         units: [pgbackrest, "pgbackrest-backup@*", pgbackrest-gap]
         logs: ["/var/log/pgbackrest/*.log"]
         packages: [pgbackrest]
@@ -174,7 +215,9 @@ components:
       kong:
         memory_mb: 1024
         cpus: 0.1
-        ports: [{held_by: [nginx], ports: [kong_port, kong_status_port]}]
+        ports:
+          - {held_by: [nginx], ports: [kong_port], purpose: requests, sources: [load_balancers], tls: true, auth: key digest}
+          - {held_by: [nginx], ports: [kong_status_port], purpose: health and metrics, sources: [load_balancers, gateways, monitoring]}
         units: [kong]
         metrics: [gateway]
         packages: ["kong*"]
@@ -182,7 +225,10 @@ components:
       envoy_gateway:
         memory_mb: 256
         cpus: 0.1
-        ports: [{held_by: [envoy-gateway], ports: [envoy_gateway_port, envoy_gateway_status_port, envoy_gateway_admin_port]}]
+        ports:
+          - {held_by: [envoy-gateway], ports: [envoy_gateway_port], purpose: requests, sources: [load_balancers], tls: true, auth: key digest}
+          - {held_by: [envoy-gateway], ports: [envoy_gateway_status_port], purpose: health and metrics, sources: [load_balancers, gateways, monitoring]}
+          - {held_by: [envoy-gateway], ports: [envoy_gateway_admin_port]}
         units: [envoy-gateway]
         drain_steps: {drain: 18}
         metrics: [gateway]
@@ -196,7 +242,11 @@ components:
     roles:
       fabio:
         memory_mb: 64
-        ports: [{held_by: [fabio], ports: [fabio_port, fabio_ui_port]}, {held_by: [haproxy], ports: [fabio_consul_port]}]
+        ports:
+          - {held_by: [fabio], ports: [fabio_port],
+             purpose: requests, sources: [gateways, fabio], tls: true, auth: none (the agent checks the signed identity)}
+          - {held_by: [fabio], ports: [fabio_ui_port]}
+          - {held_by: [haproxy], ports: [fabio_consul_port]}
         units: [fabio, sutazai-guard-fabio-consul]
         drain_steps: {drain: 20}
         token_at_start: true
@@ -211,7 +261,12 @@ components:
     roles:
       haproxy:
         memory_mb: 128
-        ports: [{held_by: [haproxy], ports: [haproxy_port, haproxy_redirect_port, haproxy_status_port, haproxy_peers_port]}]
+        ports:
+          - {held_by: [haproxy], ports: [haproxy_port], purpose: the API, sources: [all, edge_clients], tls: true, auth: API key or JWT}
+          - {held_by: [haproxy], ports: [haproxy_redirect_port], purpose: redirect to HTTPS, sources: [all, edge_clients]}
+          - {held_by: [haproxy], ports: [haproxy_status_port], purpose: statistics and metrics, sources: [load_balancers, monitoring, operators]}
+          - {held_by: [haproxy], ports: [haproxy_peers_port], purpose: rate limit counters, sources: [load_balancers], tls: true, auth: host certificate}
+          - {ports: ["haproxy_tcp_frontends[].port"], purpose: forwarded TCP connections, sources: [all, edge_clients]}
         units: [haproxy]
         metrics: [edge]
         packages: [haproxy]
@@ -227,6 +282,7 @@ components:
         only_if: platform_vip
         or_if: keepalived_virtual_address
         memory_mb: 16
+        ports: [{protocols: [vrrp], purpose: election, sources: [load_balancers]}]
         units: [keepalived]
         packages: [keepalived]
         drain_steps: {drain: 10}
@@ -236,7 +292,11 @@ components:
     groups: [mesh]
     speaks: each
     roles:
-      envoy: {units: ["envoy@*"], token_at_start: true, drain_steps: {drain: 25}}
+      envoy:
+        ports: [{ports: ["__envoy_sidecars[].sidecar_port"], purpose: one for each sidecar, sources: [mesh], tls: true, auth: mesh certificate}]
+        units: ["envoy@*"]
+        token_at_start: true
+        drain_steps: {drain: 25}
 
   - name: registry
     title: Registry
@@ -249,7 +309,9 @@ components:
     roles:
       registry:
         memory_mb: 128
-        ports: [{held_by: [docker-registry], ports: [registry_port, registry_publish_port]}]
+        ports:
+          - {held_by: [docker-registry], ports: [registry_port], purpose: images, sources: [swarm_managers, agents, registry], tls: true, auth: password}
+          - {held_by: [docker-registry], ports: [registry_publish_port]}
         units: [docker-registry, sutazai-registry-publish]
         packages: [docker-registry, skopeo]
         checked_by_https: true
@@ -259,13 +321,22 @@ components:
     groups: [swarm_managers, agents]
     speaks: one
     roles:
-      swarm: {memory_mb: 64, units: [docker], ask: [docker node ls], drain_steps: {drain: 40}, after_reboot: undrain}
+      swarm:
+        memory_mb: 64
+        ports:
+          - {ports: [swarm_data_port], protocols: [udp], purpose: overlay networks, sources: [swarm_managers, agents]}
+          - {protocols: [esp], purpose: encrypted overlay networks, sources: [swarm_managers, agents], auth: IPsec key}
+        units: [docker]
+        ask: [docker node ls]
+        drain_steps: {drain: 40}
+        after_reboot: undrain
       docker:
         memory_mb: 256
         cpus: 0.1
         ports:
-          - {held_by: [dockerd], ports: [7946]}
-          - {held_by: [dockerd], ports: [2377], group: swarm_managers}
+          - {held_by: [dockerd], ports: [7946], protocols: [tcp, udp], purpose: Swarm gossip, sources: [swarm_managers, agents], auth: gossip key}
+          - {held_by: [dockerd], ports: [2377], group: swarm_managers,
+             purpose: Swarm control, sources: [swarm_managers, agents], tls: true, auth: Swarm certificate}
         units: [docker, containerd, sutazai-container-dns]
         packages: ["docker*", "containerd*"]
 
@@ -282,7 +353,14 @@ components:
     speaks: each
     connect: ai-agent.service.consul
     roles:
-      agent: {memory_mb: 256, units: [docker], metrics: [ai-agent], ask: [docker service ls]}
+      agent:
+        memory_mb: 256
+        ports:
+          - {ports: [8080], published: true, purpose: HTTP and metrics, sources: [fabio, monitoring], auth: signed identity (none for metrics)}
+          - {ports: [9090], published: true, purpose: gRPC, sources: [data_clients], auth: signed identity}
+        units: [docker]
+        metrics: [ai-agent]
+        ask: [docker service ls]
       registrar: {units: [sutazai-registrar], drain_steps: {drain: 45}}
 
   - name: models
@@ -297,7 +375,8 @@ components:
       ollama:
         memory_mb: 1024
         cpus: 0.5
-        ports: [{held_by: [haproxy], ports: [ollama_port]}]
+        ports:
+          - {held_by: [haproxy], ports: [ollama_port], purpose: models, sources: [ollama_client_groups, monitoring], tls: true, auth: host certificate}
         units: [ollama, sutazai-guard-ollama]
         metrics: [ollama]
 
@@ -314,7 +393,8 @@ components:
         memory_mb: 512
         memory_share: {setting: chroma_memory_max_percent, alone_percent: 80, weight_mb: 768}
         cpus: 0.1
-        ports: [{held_by: [haproxy], ports: [chroma_port]}]
+        ports:
+          - {held_by: [haproxy], ports: [chroma_port], purpose: memory, sources: [chroma_client_groups, monitoring], tls: true, auth: host certificate}
         units: [chroma, sutazai-guard-chroma, chroma-backup]
         metrics: [chroma]
 
@@ -331,7 +411,9 @@ components:
         memory_mb: 512
         memory_share: {setting: qdrant_memory_max_percent, alone_percent: 80, weight_mb: 768}
         cpus: 0.1
-        ports: [{held_by: [qdrant], ports: [qdrant_port, qdrant_grpc_port, qdrant_cluster_port]}]
+        ports:
+          - {held_by: [qdrant], ports: [qdrant_port, qdrant_grpc_port], purpose: HTTP and gRPC, sources: [all, data_clients], tls: true, auth: API key}
+          - {held_by: [qdrant], ports: [qdrant_cluster_port], purpose: cluster traffic, sources: [qdrant], tls: true, auth: host certificate}
         units: [qdrant]
         checked_by_https: true
 
@@ -350,8 +432,11 @@ components:
         memory_set_by: [neo4j_heap_mb, neo4j_cache_mb]
         cpus: 0.2
         ports:
-          - {held_by: [haproxy], ports: [neo4j_port, neo4j_https_port]}
-          - {held_by: [java], ports: [6000, 6362, 7000, 7688], where: {neo4j_edition: enterprise}}
+          - {held_by: [haproxy], ports: [neo4j_port, neo4j_https_port],
+             purpose: Bolt and HTTP, sources: [all, data_clients, operators], tls: true, auth: password}
+          - {held_by: [java], ports: [6000, 7000, 7688], where: {neo4j_edition: enterprise},
+             purpose: cluster traffic, sources: [neo4j], tls: true, auth: host certificate}
+          - {held_by: [java], ports: [6362], where: {neo4j_edition: enterprise}}
         units: [neo4j, sutazai-guard-neo4j, neo4j-backup]
 
   - name: workers
@@ -367,7 +452,9 @@ components:
     speaks: each
     roles:
       autoscaler:
-        ports: [{held_by: [python3, sutazai-autoscaler], ports: [autoscaler_port], group: swarm_managers}]
+        ports:
+          - {held_by: [python3, sutazai-autoscaler], ports: [autoscaler_port], group: swarm_managers,
+             purpose: metrics, sources: [monitoring], tls: true, auth: host certificate}
         units: [sutazai-autoscaler, sutazai-autoscaler-report]
         metrics: [autoscaler]
         metrics_in: swarm_managers
@@ -396,7 +483,8 @@ components:
     roles:
       flower:
         memory_mb: 128
-        ports: [{held_by: [python3, celery], ports: [flower_port]}]
+        ports:
+          - {held_by: [python3, celery], ports: [flower_port], purpose: web interface, sources: [monitoring, operators], tls: true, auth: password}
         units: [flower]
         metrics: [flower]
         checked_by_https: true
@@ -413,13 +501,18 @@ components:
       prometheus:
         memory_mb: 512
         cpus: 0.1
-        ports: [{held_by: [prometheus], ports: [prometheus_port]}]
+        ports:
+          - {held_by: [prometheus], ports: [prometheus_port], purpose: queries, sources: [monitoring, grafana, operators], tls: true, auth: password}
         units: [prometheus, prometheus-targets]
         metrics: [prometheus]
         packages: [prometheus]
       alertmanager:
         memory_mb: 64
-        ports: [{held_by: [prometheus-aler], ports: [alertmanager_port, alertmanager_cluster_port]}]
+        ports:
+          # Each host silences its own alerts before a restart.
+          - {held_by: [prometheus-aler], ports: [alertmanager_port], purpose: API, sources: [all, operators], tls: true, auth: host certificate}
+          - {held_by: [prometheus-aler], ports: [alertmanager_cluster_port],
+             purpose: cluster traffic, sources: [monitoring], tls: true, auth: host certificate}
         units: [prometheus-alertmanager]
         metrics: [alertmanager]
         packages: [prometheus-alertmanager]
@@ -427,7 +520,8 @@ components:
         groups: [all]
         only_with: monitoring
         memory_mb: 16
-        ports: [{held_by: [prometheus-node], ports: [exporter_port]}]
+        ports:
+          - {held_by: [prometheus-node], ports: [exporter_port], purpose: metrics, sources: [monitoring], tls: true, auth: host certificate}
         units: [prometheus-node-exporter]
         metrics: [hosts, units]
         packages: [prometheus-node-exporter]
@@ -445,7 +539,9 @@ components:
         memory_mb: 512
         memory_set_by: [victoriametrics_cache_bytes]
         cpus: 0.1
-        ports: [{held_by: [victoria-metric], ports: [victoriametrics_port]}]
+        ports:
+          - {held_by: [victoria-metric], ports: [victoriametrics_port],
+             purpose: metrics and dashboards, sources: [monitoring, grafana, operators], tls: true, auth: password}
         units: [victoriametrics]
         metrics: [victoriametrics]
 
@@ -460,7 +556,8 @@ components:
     roles:
       grafana:
         memory_mb: 256
-        ports: [{held_by: [grafana], ports: [grafana_port]}]
+        ports:
+          - {held_by: [grafana], ports: [grafana_port], purpose: web interface, sources: [monitoring, operators], tls: true, auth: password}
         units: [grafana-server]
         metrics: [grafana]
         packages: [grafana]
@@ -478,13 +575,17 @@ components:
       jaeger:
         memory_mb: 512
         memory_set_by: [jaeger_memory_bytes]
-        ports: [{held_by: [haproxy, jaeger], ports: [jaeger_port]}]
+        ports:
+          - {held_by: [haproxy, jaeger], ports: [jaeger_port],
+             purpose: traces and web interface, sources: [tracing, monitoring, grafana, operators], tls: true, auth: password}
         units: [jaeger, sutazai-guard-jaeger]
         metrics: [jaeger]
       otel_collector:
         memory_mb: 256
         memory_set_by: [otel_collector_memory_bytes]
-        ports: [{held_by: [haproxy, otelcol-contrib], ports: [otel_collector_port]}]
+        ports:
+          - {held_by: [haproxy, otelcol-contrib], ports: [otel_collector_port],
+             purpose: spans, sources: [gateways, swarm_managers, agents, monitoring, agent_containers], tls: true, auth: password}
         units: [otel-collector, sutazai-guard-otel-collector]
         metrics: [otel-collector]
 

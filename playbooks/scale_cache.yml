@@ -1,6 +1,10 @@
 ---
 # Scales Redis. New hosts in the group redis join. Hosts in redis_removed leave, even if they are down. Clients keep working while slots move.
 # The playbook is idempotent: if it is interrupted, run it again.
+- name: Allow the new members in every firewall
+  ansible.builtin.import_playbook: firewall.yml
+  when: __firewall_updated is not defined
+
 - name: Add the new Redis nodes
   hosts: redis
   become: true

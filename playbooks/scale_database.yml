@@ -1,6 +1,10 @@
 ---
 # Scales PostgreSQL. New hosts in the group postgresql join. Hosts in postgresql_removed leave, even if they are down.
 # The playbook is idempotent: if it is interrupted, run it again.
+- name: Allow the new members in every firewall
+  ansible.builtin.import_playbook: firewall.yml
+  when: __firewall_updated is not defined
+
 - name: Add the new PostgreSQL members
   ansible.builtin.import_playbook: database.yml
   vars: {__database_backups_later: true}

@@ -1,6 +1,10 @@
 ---
 # Scales Consul. New hosts in the group consul_servers become servers. Hosts in consul_servers_removed leave, even if they are down.
 # The playbook is idempotent: if it is interrupted, run it again.
+- name: Allow the new members in every firewall
+  ansible.builtin.import_playbook: firewall.yml
+  when: __firewall_updated is not defined
+
 - name: Install and configure Consul on every host
   hosts: "{{ groups['all'] | difference(groups['consul_servers_removed'] | default([])) }}"
   become: true

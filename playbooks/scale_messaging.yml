@@ -1,6 +1,10 @@
 ---
 # Scales RabbitMQ. New hosts in the group rabbitmq join. Hosts in rabbitmq_removed leave, even if they are down.
 # The playbook is idempotent: if it is interrupted, run it again.
+- name: Allow the new members in every firewall
+  ansible.builtin.import_playbook: firewall.yml
+  when: __firewall_updated is not defined
+
 - name: Add the new RabbitMQ nodes
   ansible.builtin.import_playbook: messaging.yml
 

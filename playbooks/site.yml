@@ -8,6 +8,9 @@
 - name: Prepare every host
   ansible.builtin.import_playbook: base.yml
   vars: *connection
+- name: Configure the firewall
+  ansible.builtin.import_playbook: firewall.yml
+  vars: *connection
 - name: Deploy Consul
   ansible.builtin.import_playbook: discovery.yml
   vars: *connection

@@ -4,7 +4,7 @@ all:
   children:
     clients:
       hosts:
-        old-1: {lab_address_index: 95, lab_release: bookworm}
+        old-1: {lab_address_index: 95, lab_release: bookworm, firewall_enabled: false}
     rabbitmq:
       vars:
         rabbitmq_plugins: [rabbitmq_management, rabbitmq_prometheus, rabbitmq_consistent_hash_exchange, rabbitmq_shovel, rabbitmq_shovel_management]

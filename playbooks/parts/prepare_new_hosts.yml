@@ -40,6 +40,9 @@
     - sutazai.platform.base
     - sutazai.platform.pki
 
+- name: Allow the new hosts in every firewall
+  ansible.builtin.import_playbook: ../firewall.yml
+
 - name: Install the Consul agent on the new hosts
   hosts: *new
   become: true

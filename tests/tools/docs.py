@@ -13,7 +13,7 @@ from typing import Any
 
 import yaml
 
-from tests.tools import rotation
+from tests.tools import port_table, rotation
 from tests.tools.run import CHECKOUT, environment
 
 NAMESPACE = "sutazai.platform"
@@ -286,6 +286,7 @@ def pages() -> dict[Path, str]:
             found[REFERENCE / directory_of(kind) / f"{name}.md"] = plugin_page(kind, name, document)
     found[REFERENCE / "README.md"] = index(kinds, roles)
     found[SUPPORT] = support_page()
+    found[port_table.PAGE] = port_table.page()
     # An installed collection has no folder inventories/.
     example = CHECKOUT / "inventories" / "production"
     for path in example.rglob("*.yml"):

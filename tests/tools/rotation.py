@@ -25,7 +25,7 @@ EVERY_RUN = frozenset(
         *("agent", "alertmanager", "artifact", "autoscaler", "backups", "base", "celery", "consul", "consul_service"),
         *("docker", "envoy_gateway", "exporter", "fabio", "guard", "haproxy", "keepalived", "ollama", "patroni"),
         *("pgbackrest", "pgbouncer", "pki", "prometheus", "rabbitmq", "redis", "registrar", "registry", "runtime"),
-        "swarm",
+        *("swarm", "firewall"),
     }
 )
 IN_ROTATION = {"envoy": "variants", "failover": "failover"}

@@ -30,10 +30,16 @@ class WrongTable(ValueError):
 
 @dataclass(frozen=True)
 class Ports:
-    held_by: tuple[str, ...]
-    ports: tuple[int | str, ...]
+    held_by: tuple[str, ...] = ()
+    ports: tuple[int | str, ...] = ()
     group: str = ""
     where: Mapping[str, Any] = field(default_factory=dict)
+    sources: tuple[str, ...] = ()
+    protocols: tuple[str, ...] = ("tcp",)
+    published: bool = False
+    purpose: str = ""
+    tls: bool | str = False
+    auth: str = ""
 
 
 @dataclass(frozen=True)
@@ -125,6 +131,8 @@ def parse(content: Mapping[str, Any]) -> Table:
             place = f"The role {role} of {name}"
             settings = {"groups": given.get("groups") or [], **(settings or {})}
             ports = [_made(Ports, f"{place}, ports", one) for one in settings.get("ports") or []]
+            if any(not one.held_by and not one.sources for one in ports):
+                raise WrongTable(f"{place}, ports: an entry needs held_by or sources.")
             if "memory_share" in settings:
                 settings["memory_share"] = _made(MemoryShare, f"{place}, memory_share", settings["memory_share"])
             roles.append(_made(Role, place, settings, name=role, ports=tuple(ports)))
@@ -182,6 +190,11 @@ def _here(groups: Groups, host: str, chosen: str) -> Iterator[tuple[Component, R
             if there and any(host in groups.get(group, ()) for group in role.groups):
                 member = any(host in groups.get(group, ()) for group in component.groups)
                 yield component, role, member and role is runs[0]
+
+
+def roles_on(groups: Groups, host: str, chosen: str = "") -> list[Role]:
+    """The roles that a host runs, including those that depend on a variable. `chosen` is the gateways' engine."""
+    return [role for _component, role, _speaks in _here(groups, host, chosen)]
 
 
 def _enabled(role: Role, variables: Mapping[str, Any]) -> bool:

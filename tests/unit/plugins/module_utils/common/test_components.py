@@ -32,8 +32,8 @@ def names(entry, host, groups=None, chosen=""):
 @pytest.mark.parametrize(
     ("entry", "host", "roles"),
     [
-        ("verify", "client-1", ["base", "pki", "consul"]),
-        ("verify", "pg-1", ["base", "pki", "consul", "patroni", "pgbouncer", "pgbackrest"]),
+        ("verify", "client-1", ["base", "pki", "firewall", "consul"]),
+        ("verify", "pg-1", ["base", "pki", "firewall", "consul", "patroni", "pgbouncer", "pgbackrest"]),
         ("rotate_token", "a-1", ["registrar", "autoscaler"]),
         ("export", "c-1", ["consul"]),
         ("export", "client-1", []),  # a client of Consul has no state of its own
@@ -63,13 +63,13 @@ def test_the_first_role_speaks_and_only_where_the_component_is():
         host: [one["role"] for one in roles_with(GROUPS, "verify", host) if one["speaks"]] for host in GROUPS["all"]
     }
     assert spoken == {
-        "c-1": ["consul"],
-        "pg-1": ["patroni"],
-        "backup-1": [],
-        "gw-1": ["kong"],
-        "m-1": ["swarm", "agent", "autoscaler"],
-        "a-1": ["swarm", "agent", "celery", "autoscaler"],
-        "client-1": [],
+        "c-1": ["firewall", "consul"],
+        "pg-1": ["firewall", "patroni"],
+        "backup-1": ["firewall"],
+        "gw-1": ["firewall", "kong"],
+        "m-1": ["firewall", "swarm", "agent", "autoscaler"],
+        "a-1": ["firewall", "swarm", "agent", "celery", "autoscaler"],
+        "client-1": ["firewall"],
     }
 
 
@@ -119,7 +119,7 @@ def entry(**more):
         ),
         (
             entry(roles={"grafana": {"ports": [{"ports": [3000]}]}}),
-            "The role grafana of grafana, ports: missing 1 required",
+            "The role grafana of grafana, ports: an entry needs held_by or sources.",
         ),
         ({"components": [{"title": "Grafana"}]}, "The component number 1: missing 2 required"),
         ({"components": ["grafana"]}, "The component number 1 must be a mapping, not 'grafana'."),

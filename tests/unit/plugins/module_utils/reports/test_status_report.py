@@ -154,3 +154,8 @@ def test_postgresqls_backups_are_elsewhere_and_each_repository_counts():
         "backup-1: The repository lacks 000000010000000000000007",
         "backup-2 can't be reached: it takes no backups, and its backups are unavailable",
     ]
+
+
+def test_the_firewall_has_a_row_if_a_host_reports_it():
+    rows = report(heard({"firewall": {"a-1": {"refusal": "no rules are loaded"}}}), groups({"a-1"}, all=["a-1"]))
+    assert rows["firewall"]["problems"] == ["a-1: no rules are loaded"]

@@ -1,0 +1,10 @@
+---
+# Updates the firewall of every host, or removes it where firewall_enabled is false. Unreachable hosts are reported and skipped. See docs/firewall.md.
+- name: Configure the firewall
+  hosts: all
+  become: true
+  gather_facts: false
+  any_errors_fatal: true # a wrong setting on one host stops the run before any host changes
+  roles:
+    - role: sutazai.platform.firewall
+      tags: firewall

@@ -1,0 +1,79 @@
+"""The current host's firewall rules. The decisions are in module_utils/firewall; this file reads the variables."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: firewall_policy
+short_description: Generate the current host's nftables rules from the inventory
+version_added: "0.2.0"
+author: SutazAI platform team (@sutazai)
+description:
+  - Combines the ports in C(meta/components.yml) with the inventory's groups, addresses and C(firewall_*) variables. A port that the inventory does not
+    set has the default of its role.
+  - Needs no facts and no connection.
+options:
+  _terms:
+    description: V(members) returns the addresses of the play's hosts by group instead, for M(sutazai.platform.firewall_info).
+    type: list
+    elements: str
+"""
+
+EXAMPLES = r"""
+- name: Print the host's firewall rules
+  ansible.builtin.debug:
+    msg: "{{ lookup('sutazai.platform.firewall_policy').ruleset }}"
+"""
+
+RETURN = r"""
+_raw:
+  description: One dictionary, for the option C(policy) of M(sutazai.platform.firewall).
+  type: list
+  elements: dict
+"""
+
+import functools
+import os
+from collections.abc import Mapping
+from typing import Any
+
+from ansible.errors import AnsibleError
+from ansible.plugins.lookup import LookupBase
+from ansible_collections.sutazai.platform.plugins.module_utils.common.components import COLLECTION
+from ansible_collections.sutazai.platform.plugins.module_utils.firewall import policy, ruleset
+from ansible_collections.sutazai.platform.plugins.module_utils.firewall.settings import SettingError
+
+
+class LookupModule(LookupBase):
+    def run(self, terms: list[str], variables: Mapping[str, Any] | None = None, **options: Any) -> list[Any]:
+        own = variables or {}
+        host, hostvars = str(own["inventory_hostname"]), own["hostvars"]
+
+        @functools.cache
+        def given(name: str) -> Mapping[str, Any]:
+            return own if name == host else {**hostvars.raw_get(name), "hostvars": hostvars}
+
+        def variable(of: str, name: str, role: str) -> Any:
+            scope = given(of)
+            if role and (name not in scope or "{" in str(scope[name])):
+                scope = {**self.role_file(role, "defaults"), **scope}
+                if name not in scope or "{" in str(scope[name]):
+                    scope = {**scope, **self.role_file(role, "vars")}
+            if name not in scope:
+                return None
+            return self._templar.copy_with_new_env(available_variables=scope).template(scope[name])
+
+        try:
+            platform = policy.Platform(own["groups"], variable)
+            if list(terms) == ["members"]:
+                return [platform.members(own["ansible_play_hosts_all"])]
+            rules = ruleset.render(policy.policy(platform, host))
+        except SettingError as error:
+            raise AnsibleError(str(error)) from None
+        peers = [addresses[0] for name, addresses in platform.addresses.items() if addresses and name != host]
+        return [{"ruleset": rules, "addresses": platform.addresses[host], "peers": peers}]
+
+    def role_file(self, role: str, directory: str) -> Mapping[str, Any]:
+        path = os.path.join(COLLECTION, "roles", role, directory, "main.yml")
+        if not os.path.exists(path):
+            return {}
+        return self._loader.load_from_file(path, cache="all", unsafe=True, trusted_as_template=True) or {}
