@@ -131,7 +131,8 @@ def wait_of(request: Request, longest: float) -> float:
 
 
 def problem_response(problem: Problem) -> Response:
-    headers = {"Retry-After": RETRY_AFTER_SECONDS} if problem.status == HTTPStatus.SERVICE_UNAVAILABLE else None
+    temporary = problem.status in (HTTPStatus.SERVICE_UNAVAILABLE, HTTPStatus.TOO_MANY_REQUESTS)
+    headers = {"Retry-After": RETRY_AFTER_SECONDS} if temporary else None
     return JSONResponse(problem.body(), int(problem.status), headers, PROBLEM)
 
 

@@ -98,7 +98,7 @@ def refusal(problem: Problem) -> Response:
     status = HTTPStatus.TOO_MANY_REQUESTS if isinstance(problem, Busy) else problem.status
     if status == HTTPStatus.UNPROCESSABLE_ENTITY:
         status = HTTPStatus.BAD_REQUEST
-    not_taken = problem.status == HTTPStatus.SERVICE_UNAVAILABLE
+    not_taken = status in (HTTPStatus.SERVICE_UNAVAILABLE, HTTPStatus.TOO_MANY_REQUESTS)
     headers = {"Retry-After": "1"} if not_taken else {"X-Should-Retry": "false"}
     return JSONResponse(error_of(problem), int(status), headers)
 
