@@ -14,15 +14,16 @@ from sutazai_runtime.agent import tasks_pb2
 from sutazai_runtime.agent.embeddings import EmbeddingBody
 from sutazai_runtime.agent.http import Health, create_http
 from sutazai_runtime.agent.openai import ChatBody
-from sutazai_runtime.agent.rpc import CODES
+from sutazai_runtime.agent.rpc_access import CODES
 from sutazai_runtime.agent.settings import AgentSettings
+from sutazai_runtime.schemas.erasure import Scope
 from sutazai_runtime.schemas.memory import ForgetRequest, RecallRequest, SearchRequest, StoreRequest
 
 PAGE = (Path(__file__).resolve().parents[2] / "docs/api.md").read_text(encoding="utf-8")
 
 
 class Forgetting(Recorded):
-    async def forget(self, task_ids):
+    async def forget(self, tenant, task_ids):
         raise AssertionError("these tests delete nothing")
 
 
@@ -35,6 +36,7 @@ BODIES = {
     "/v1/memory/passages": StoreRequest,
     "/v1/memory/search": SearchRequest,
     "/v1/memory/forget": ForgetRequest,
+    "/v1/erasures": Scope,
 }
 
 

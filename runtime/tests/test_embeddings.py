@@ -67,6 +67,7 @@ def test_the_api_describes_itself():
         "/v1/memory/passages",
         "/v1/memory/search",
         "/v1/memory/forget",
+        "/v1/erasures",
     }
     text = json.dumps(found)
     for path in set(found["paths"]) - {"/v1/tasks/{task_id}", "/v1/models"}:
