@@ -16,7 +16,15 @@ COLLECTION = ".ansible/collections/ansible_collections/sutazai/platform"
 #: These files run in the runtime's virtual environment and import its packages.
 IN_RUNTIME_VENV = {
     f"benchmarks/{name}.py"
-    for name in ("answers/measure", "common/plain_setup", "growth/__main__", "models/__main__", "workers/measure")
+    for name in (
+        "answers/measure",
+        "common/plain_setup",
+        "fairness/measure",
+        "growth/__main__",
+        "limits/measure",
+        "models/__main__",
+        "workers/measure",
+    )
 }
 
 
