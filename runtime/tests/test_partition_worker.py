@@ -13,9 +13,11 @@ import pytest
 from servers_here import environment, messages_in, partition_worker, wait_for
 
 from sutazai_runtime.clients.broker.app import create_app, publish
+from sutazai_runtime.clients.erasure.marks import mark
 from sutazai_runtime.clients.state import State, agent_state, connect, task_answer
-from sutazai_runtime.core.partitioning import partition_names, routing_key_of
+from sutazai_runtime.core.partitioning import backlog_name, partition_names, routing_key_of
 from sutazai_runtime.core.routing import IN_ORDER, TaskSettings
+from sutazai_runtime.schemas.erasure import Scope
 
 
 @pytest.fixture(scope="module")
@@ -32,9 +34,9 @@ def state(redis_settings):
     client.close()
 
 
-def send(app, agent_id="agent-1", prompt="Why?", task_id=None):
+def send(app, agent_id="agent-1", prompt="Why?", task_id=None, tenant=42):
     task_id = task_id or str(uuid.uuid4())
-    publish(app, IN_ORDER, task_id, {"tenant_id": 42, "agent_id": agent_id, "prompt": prompt}, 10)
+    publish(app, IN_ORDER, task_id, {"tenant_id": tenant, "agent_id": agent_id, "prompt": prompt}, 10)
     return task_id
 
 
@@ -60,7 +62,8 @@ def test_tasks_are_answered_once(app, state, variables, topology, broker_setting
         last = send(app, agents[0])
         answered(state, last)
         assert answered(state, tasks[0]) == first
-        wait_for(lambda: state.read(agent_state(agents[0])).value == {"last_task": last}, "the agent's state is old")
+        noted = agent_state(agents[0], 42)
+        wait_for(lambda: state.first_of(noted) == {"last_task": last}, "the agent's state is old")
         process.terminate()
         assert process.wait(60) == 0
     assert not any(messages_in(broker_settings, queue) for queue in (*partition_names(), "dead-letters"))
@@ -129,6 +132,27 @@ def test_the_agents_of_a_partition_do_not_wait_for_each_other_where_there_are_pl
         answered(state, *tasks)
 
 
+def test_another_tenant_passes_a_backlog_which_keeps_its_order_after_a_crash(
+    app, state, variables, model_server, broker_settings, tmp_path
+):
+    model_server.may_answer.clear()
+    prompts, partition = [f"{number}" for number in range(20)], routing_key_of("concierge")
+    backlog = [send(app, "concierge", prompt, tenant=7) for prompt in prompts]
+    other = send(app, "concierge", "other")
+    erased = send(app, "concierge", "erased", tenant=7)
+    mark(state, Scope(tenant_id=7, task_id=erased), time.time())
+    backlog.append(send(app, "concierge", "last", tenant=7))
+    with partition_worker(tmp_path, {**variables, **model_server.variables}, partition):
+        wait_for(lambda: len(model_server.prompts) == 2, "the other tenant waits for the backlog")
+        assert model_server.prompts == ["0", "other"]
+        wait_for(lambda: not messages_in(broker_settings, partition), "the backlog stays in the partition queue")
+    model_server.may_answer.set()
+    with partition_worker(tmp_path, {**variables, **model_server.variables}, partition):
+        assert {answer["status"] for answer in answered(state, other, *backlog)} == {"done"}
+    assert [prompt for prompt in model_server.prompts[2:] if prompt != "other"] == [*prompts, "last"]
+    assert state.first_of(task_answer(erased)) is None
+
+
 def test_a_worker_that_is_told_to_stop_finishes_what_it_has_begun(
     app, state, variables, model_server, broker_settings, tmp_path
 ):
@@ -144,7 +168,8 @@ def test_a_worker_that_is_told_to_stop_finishes_what_it_has_begun(
         assert process.wait(60) == 0
     assert [answer["status"] for answer in answered(state, *tasks[:2])] == ["done", "done"]
     assert state.first_of(task_answer(tasks[2])) is None
-    wait_for(lambda: messages_in(broker_settings, routing_key_of("agent-1")) == 1, "the task that was behind is lost")
+    queues = (routing_key_of("agent-1"), backlog_name(routing_key_of("agent-1"), 0))
+    wait_for(lambda: any(messages_in(broker_settings, queue) for queue in queues), "the task that was behind is lost")
     with partition_worker(tmp_path, variables, *partition_names()):
         answered(state, tasks[2])
 
@@ -163,6 +188,9 @@ def test_attempts_are_repeated_and_what_fails_for_good_is_a_dead_letter(
         model_server.statuses[:] = [503] * 3
         (failed,) = answered(state, send(app))
         assert failed["status"] == "failed" and "503" in failed["reason"]
+        # A client's mistake leaves no dead letter.
+        model_server.context = 10
+        assert answered(state, send(app, prompt="Why? " * 3))[0]["reason"].startswith("TooLong: ")
         # What it doesn't know, and what is no task at all.
         for task, arguments in (("ai.tasks.other", {"agent_id": "agent-1"}), (IN_ORDER, {"agent_id": "agent-1"})):
             publish(app, task, str(uuid.uuid4()), arguments, 10)
@@ -210,7 +238,7 @@ def test_what_redis_never_takes_holds_nobody_up(app, state, variables, topology,
     topology.delete("/queues/%2F/dead-letters/contents")
     strange, agent = str(uuid.uuid4()), f"agent-{uuid.uuid4()}"
     state.client.rpush(task_answer(strange), "a list")
-    state.client.rpush(agent_state(agent), "another")
+    state.client.rpush(agent_state(agent, 42), "another")
     with partition_worker(tmp_path, variables, *partition_names()):
         send(app, "agent-1", task_id=strange)
         assert answered(state, send(app, agent), send(app, "agent-1"))
