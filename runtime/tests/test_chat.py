@@ -88,7 +88,7 @@ def test_a_task_has_a_seed_of_its_own_unless_it_is_given_one():
 
 @pytest.mark.parametrize("read", range(8))
 def test_a_client_gets_what_it_has_not_read_however_the_text_is_cut(read):
-    first = Place(uuid.uuid4(), "task")
+    first = Place(uuid.uuid4(), "0123abcd")
     reader = Reader(Place.of({"Last-Event-ID": str(first.after("Grüß 🙂!"[:read]))}))
     assert "".join(map(reader.unread, ["", "Grü", "", "ß", " 🙂!"])) == "Grüß 🙂!"[read:]
     assert reader.place == first.after("Grüß 🙂!")

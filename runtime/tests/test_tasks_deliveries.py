@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
+
 import pytest
 from celery import Celery, Task
 from celery.app.trace import build_tracer
 
 from sutazai_runtime.clients.broker.app import configuration
-from sutazai_runtime.core.routing import TaskSettings
+from sutazai_runtime.core.routing import UNORDERED, TaskSettings
+from sutazai_runtime.worker import tasks
 from sutazai_runtime.worker.tasks import limit_deliveries
 
 SETTINGS = TaskSettings(deliveries=3)
@@ -63,3 +66,15 @@ def test_a_repeated_task_is_counted_anew(app, notes):
     """It is another message, with the headers of the former one."""
     deliver(app, "plain", 3, redelivered=False)
     assert notes == ["done"]
+
+
+def test_an_erased_task_is_acknowledged_instead_of_given_up(monkeypatch):
+    monkeypatch.setattr(tasks, "drop_erased", lambda _state, _memory, submissions: set(submissions))
+    app = Celery("tests", set_as_current=False)
+    tasks.register(app, SETTINGS, SimpleNamespace(state=None, backend=SimpleNamespace(memory=None)))
+    limit_deliveries(app, SETTINGS)
+    request = {"id": "task", "delivery_info": {"redelivered": True}, "x-delivery-count": 3}
+    arguments = {"tenant_id": 42, "agent_id": "agent-1", "prompt": "Why?"}
+    assert (
+        build_tracer(UNORDERED, app.tasks[UNORDERED], app=app)("task", (), arguments, request).info.state == "IGNORED"
+    )

@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 import uuid
-from collections.abc import Mapping
 from dataclasses import dataclass, field
 from http import HTTPStatus
 from typing import Any
-
-from pydantic import ValidationError
 
 from sutazai_runtime.agent.reasons import public_reason
 from sutazai_runtime.agent.service import Answer, NotTaken, Overloaded, Service
@@ -57,22 +54,6 @@ class Outcome:
         if self.answer is None:
             return {"task_id": self.task_id, "status": "pending"}
         return {"task_id": self.task_id, **{key: value for key, value in self.answer.items() if key not in INTERNAL}}
-
-
-def errors_of(error: ValidationError) -> list[dict[str, str]]:
-    return [
-        {"field": ".".join(map(str, each["loc"])) or "body", "message": each["msg"]}
-        for each in error.errors(include_url=False, include_context=False, include_input=False)
-    ]
-
-
-def parsed(body: Mapping[str, Any], kind: type[TaskRequest] = TaskRequest) -> TaskRequest:
-    try:
-        return kind.model_validate(body)
-    except ValidationError as error:
-        errors = errors_of(error)
-        said = "; ".join(f"{each['field']}: {each['message']}" for each in errors)
-        raise Problem(HTTPStatus.UNPROCESSABLE_ENTITY, f"invalid request: {said}", errors=errors) from error
 
 
 def parsed_id(task_id: str) -> str:
