@@ -86,6 +86,11 @@ class Node:
         text = f"{user}:{password}".replace("\\", "\\\\").replace('"', '\\"')
         return f'user = "{text}"\n'
 
+    @property
+    def identity_key(self) -> str:
+        """The key that signs identities, or "" if the agents need none."""
+        return self.variables["platform_identity_keys"][0] if self.variables.get("gateway_api_key") else ""
+
     @cached_property
     def listeners(self) -> set[tuple[str, str, int]]:
         """(program, address, port) of every TCP socket that listens."""

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import hmac
 import json
 import re
+import time
+import uuid
 
 import pytest
 
@@ -23,6 +26,13 @@ def containers(node) -> list[dict]:
 
 def port_of(container: dict, inside: int) -> str:
     return container["NetworkSettings"]["Ports"][f"{inside}/tcp"][0]["HostPort"]
+
+
+def identity(node) -> str:
+    """curl's option for POST /v1/tasks, signed as docs/gateway.md describes."""
+    text = f"v1 {int(time.time())} {uuid.uuid4()} POST /v1/tasks e2e 42 -"
+    signature = hmac.digest(node.identity_key.encode(), text.encode(), "sha256").hex()
+    return f"--header 'X-Sutazai-Identity: {text} {signature}'" if node.identity_key else ""
 
 
 @pytest.mark.hosts("swarm_managers")
@@ -58,6 +68,8 @@ def test_none_has_more_rights_than_it_needs(node):
         assert container["Config"]["User"] not in ("", "0", "root")
         assert (host["ReadonlyRootfs"], host["Privileged"], host["CapDrop"]) == (True, False, ["ALL"])
         assert host["Memory"] > 0
+        assert host["PidsLimit"] > 0
+        assert "NoNewPrivs:\t1" in node.run(f"cat /proc/{container['State']['Pid']}/status")
         assert host["NanoCpus"] > 0
         assert not [mount for mount in container["Mounts"] if mount["Source"] == "/var/run/docker.sock"]
 
@@ -84,7 +96,8 @@ def test_each_answers_a_task_at_its_own_port(node):
         assert json.loads(node.run(f"curl --silent --show-error --fail {url}/health"))
         answer = json.loads(
             node.run(
-                f"curl --silent --show-error --fail --max-time 40 --data-binary @- {url}/v1/tasks", json.dumps(TASK)
+                f"curl --silent --show-error --fail --max-time 40 {identity(node)} --data-binary @- {url}/v1/tasks",
+                json.dumps(TASK),
             )
         )
         assert answer["status"] == "done"
@@ -95,7 +108,8 @@ def test_each_answers_a_task_at_its_own_port(node):
 def test_what_is_wrong_with_a_task_is_said(node):
     url = f"http://127.0.0.1:{port_of(containers(node)[0], 8080)}/v1/tasks"
     answer = node.run(
-        f"curl --silent --write-out '\n%{{http_code}}' --data-binary @- {url}", json.dumps({"tenant_id": 42})
+        f"curl --silent --write-out '\n%{{http_code}}' {identity(node)} --data-binary @- {url}",
+        json.dumps({"tenant_id": 42}),
     )
     text, _, status = answer.rpartition("\n")
     assert status == "422"

@@ -23,8 +23,8 @@ def test_it_shows_the_hosts_certificate(node):
 
 
 def test_every_host_of_the_group_takes_requests(node):
-    for other in node.platform.group("fabio"):
-        assert node.run(HEALTH.format(other.address, "/health")) == "200"
+    for client in node.platform.group("gateways") or node.platform.group("fabio"):
+        assert client.run(HEALTH.format(node.address, "/health")) == "200"
 
 
 def test_without_a_route_the_answer_is_to_try_again(node):

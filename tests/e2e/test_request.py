@@ -143,7 +143,8 @@ import asyncio, uuid
 from sutazai_runtime.agent import client, tasks_pb2, tasks_pb2_grpc
 
 async def main():
-    async with client.Agents("ai-agent-grpc.service.consul") as agents:
+    signer = client.Signer(KEY, "e2e", "42") if KEY else None
+    async with client.Agents("ai-agent-grpc.service.consul", signer=signer) as agents:
         tasks = tasks_pb2_grpc.TasksStub(agents)
         for _ in range(20):
             request = tasks_pb2.SubmitRequest(**{TASK}, task_id=str(uuid.uuid4()))
@@ -157,7 +158,9 @@ asyncio.run(main())
 def test_agents_are_reached_by_grpc_at_the_ports_that_consul_names(member, platform):
     if not platform.group("rabbitmq"):
         pytest.skip("no rabbitmq in this inventory")
-    outputs = member.run("/opt/sutazai-runtime/current/bin/python -", BY_GRPC).splitlines()
+    outputs = member.run(
+        "/opt/sutazai-runtime/current/bin/python -", f"KEY = {member.identity_key!r}\n{BY_GRPC}"
+    ).splitlines()
     assert [is_response(ast.literal_eval(output)) for output in outputs] == [True] * 20
 
 

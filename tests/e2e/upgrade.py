@@ -36,7 +36,7 @@ def output(*command: object) -> str:
 def make(lab: settings.Settings, target: str) -> None:
     environment = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "SIZE"))}
     subprocess.run(
-        ["make", target], cwd=lab.checkout, env={**environment, "LAB_MORE_HOSTS": " ".join(lab.more_hosts)}, check=True
+        ["make", target], cwd=lab.checkout, env={**environment, "LAB_MORE_HOSTS": ",".join(lab.more_hosts)}, check=True
     )
 
 
