@@ -16,7 +16,7 @@ provisioner:
               - vhost: /
                 configure: ^(celery.*|.*celery\.pidbox)$$
                 write: ^(celery.*|.*celery\.pidbox|tasks|inference|health|processing|training|history|ai\.tasks\..*)$$
-                read: ^(celery.*|.*celery\.pidbox|tasks|inference|health|processing|training|history|ai\.tasks\..*)$$
+                read: ^(celery.*|.*celery\.pidbox|tasks|inference|health|processing|training|history|ai\.tasks\..*|dead\-letters)$$
         celery_inference_backend: echo
         redis_mode: sentinel
         redis_register_service: false

@@ -9,14 +9,14 @@ version_added: "0.1.0"
 author: SutazAI platform team (@sutazai)
 description:
   - >-
-    Returns least-privilege users for the Celery workers, Flower and the autoscaler, in the format that the role
-    C(rabbitmq) expects.
+    Returns least-privilege users for the Celery workers, Flower, the autoscaler and the agents, in the format that the
+    role C(rabbitmq) expects.
 positional: topology, listed
 options:
   _input:
     description: >-
-      The name, password and vhost for each of C(celery), C(flower) and C(autoscaler). A service without a password gets
-      no user.
+      The name, password and vhost for each of C(celery), C(flower), C(autoscaler) and C(agent). A service without a
+      password gets no user. The optional key C(reads) names one more queue that the service may consume.
     type: dict
     required: true
   topology:

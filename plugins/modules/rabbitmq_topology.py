@@ -115,12 +115,36 @@ options:
           An additional exchange to which each partition queue is bound, with the queue name as the routing key. Celery
           workers need this binding.
         type: str
+      backlog_queues:
+        description: >-
+          Number of queues C(<partition queue>.backlog.<number>) for each partition. Workers move a tenant's backlog to
+          such a queue. The queues are declared only if O(partitions[].exchange) is set.
+        type: int
+        default: 2
+        version_added: "0.2.0"
   dead_letters:
     description: >-
       Name of the dead-letter exchange and the dead-letter queue in each virtual host. An empty string disables
       dead-lettering.
     type: str
     default: dead-letters
+  dead_letters_max_bytes:
+    description: >-
+      Maximum total size of the message bodies in each dead-letter queue, in bytes. A full queue drops its oldest
+      messages. V(0) means no limit.
+    type: int
+    default: 0
+    version_added: "0.2.0"
+  dead_letters_max_messages:
+    description: Maximum number of messages in each dead-letter queue. V(0) means no limit.
+    type: int
+    default: 0
+    version_added: "0.2.0"
+  dead_letters_expiry_seconds:
+    description: Time after which a dead letter is deleted, in seconds. V(0) means no expiry.
+    type: int
+    default: 0
+    version_added: "0.2.0"
   vhosts:
     description: Virtual hosts that get O(dead_letters), in addition to the virtual hosts of the declared queues.
     type: list
@@ -283,9 +307,13 @@ ARGUMENTS = {
             "partition_by": {"type": "str", "required": True},
             "routing_key_pattern": {"type": "str", "no_log": False},
             "exchange": {"type": "str"},
+            "backlog_queues": {"type": "int", "default": model.BACKLOG_QUEUES},
         },
     },
     "dead_letters": {"type": "str", "default": "dead-letters"},
+    "dead_letters_max_bytes": {"type": "int", "default": 0},
+    "dead_letters_max_messages": {"type": "int", "default": 0},
+    "dead_letters_expiry_seconds": {"type": "int", "default": 0},
     "vhosts": {"type": "list", "elements": "str", "default": []},
     "delivery_limit": {"type": "int", "default": 20},
     "mirrored": {"type": "bool", "default": False},
@@ -357,6 +385,8 @@ def main() -> None:
         version = model.version_of(api.get("/api/overview?disable_stats=true").get("rabbitmq_version", ""))
         topology = model.declared(wanted, version)
         live, plan = look(api, topology, wanted["ignore"], again=not module.check_mode)
+        for warning in model.overridden_limits(live, topology):
+            module.warn(warning)
         result: dict[str, Any] = {
             "conflicts": plan.conflicts,
             "undeclared": plan.undeclared,

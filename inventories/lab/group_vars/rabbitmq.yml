@@ -10,7 +10,7 @@ rabbitmq_users:
       - vhost: /
         configure: ^(celery.*|.*celery\.pidbox)$
         write: ^(celery.*|.*celery\.pidbox|tasks|inference|health|processing|training|history|ai\.tasks\..*)$
-        read: ^(celery.*|.*celery\.pidbox|tasks|inference|health|processing|training|history|ai\.tasks\..*)$
+        read: ^(celery.*|.*celery\.pidbox|tasks|inference|health|processing|training|history|ai\.tasks\..*|dead\-letters)$
   - name: autoscaler
     password: "{{ autoscaler_rabbitmq_password }}"
     tags: [management]

@@ -11,7 +11,10 @@ MAKES = {
     "celery": [r"celery.*", r".*celery\.pidbox"],
     "flower": [r"celeryev.*", r".*celery\.pidbox"],
     "autoscaler": [],  # reads how long queues are, for which the tag is enough
+    "agent": [],
 }
+# Clients that publish to these exchanges and read nothing.
+PUBLISHES = {"agent": ["tasks"]}
 TAGS = {"autoscaler": ["management"]}
 
 
@@ -30,8 +33,8 @@ def users(clients: dict[str, dict[str, str]], topology: dict[str, Any], listed: 
                 {
                     "vhost": login["vhost"],
                     "configure": any_of(MAKES[client]),
-                    "write": any_of(uses),
-                    "read": any_of(uses),
+                    "write": any_of([*uses, *PUBLISHES.get(client, [])]),
+                    "read": any_of([*uses, *([re.escape(login["reads"])] if login.get("reads") else [])]),
                 }
             ],
         }
@@ -53,6 +56,8 @@ def declared(topology: dict[str, Any], vhost: str) -> list[str]:
         ]
 
     partitions = [each.get("routing_key_pattern") or f"{each['name']}.{{partition}}" for each in here("partitions")]
+    # A pattern that ends with the number also matches the backlog queues.
+    partitions += [f"{pattern}.backlog.{{partition}}" for pattern in partitions if not pattern.endswith("{partition}")]
     return [
         *(re.escape(each["name"]) for kind in ("exchanges", "queues") for each in here(kind)),
         *(".*".join(map(re.escape, pattern.split("{partition}"))) for pattern in partitions),

@@ -18,7 +18,8 @@ PRIORITY_ARGUMENT, SINGLE_CONSUMER, QUEUE_TYPE = "x-max-priority", "x-single-act
 POLICIES = ("sutazai-quorum-queues", "sutazai-classic-queues", "sutazai-dead-letters", "sutazai-declared-queues")
 POLICY_PRIORITY = -10
 # Looking at a dead letter and putting it back counts as a delivery; it must not be what throws it away.
-DEAD_LETTER_DELIVERY_LIMIT = 1_000_000
+DEAD_LETTER_DELIVERY_LIMIT = 2_000_000_000
+BACKLOG_QUEUES = 2
 MOST_SHOWN = 10
 
 Name = tuple[str, str]
@@ -63,6 +64,7 @@ class Topology:
     absent_exchanges: list[Name] = field(default_factory=list)
     absent_queues: list[Name] = field(default_factory=list)
     policies: list[dict[str, Any]] = field(default_factory=list)
+    backlogs: set[Name] = field(default_factory=set)
 
     def is_hashed(self, binding: Binding) -> bool:
         exchange = self.exchanges.get((binding.vhost, binding.source))
@@ -105,6 +107,17 @@ def partition_names(entry: dict[str, Any]) -> list[str]:
             f"{{partition}}, so all its queues would have the same name. Add {{partition}} to the pattern"
         )
     return [pattern.replace("{partition}", str(number)) for number in range(entry["partitions"])]
+
+
+def backlog_names(entry: dict[str, Any]) -> list[str]:
+    """The queues to which workers move a tenant's backlog. Workers publish to them through the entry's `exchange`."""
+    count = entry.get("backlog_queues", BACKLOG_QUEUES)
+    if count is None or count < 0:
+        raise CannotDeclare(
+            f"backlog_queues of the partitioned exchange {entry['name']} is {count}. Set it to 0 or more"
+        )
+    partitions = partition_names(entry) if entry.get("exchange") else []
+    return [f"{queue}.backlog.{number}" for queue in partitions for number in range(count)]
 
 
 def ring_keys(partitions: int) -> list[str]:
@@ -173,6 +186,10 @@ def declared(wanted: dict[str, Any], version: tuple[int, ...]) -> Topology:
             topology.bindings.append(Binding(vhost, name, queue, key))
             if entry["exchange"]:
                 topology.bindings.append(Binding(vhost, entry["exchange"], queue, queue))
+        for queue in backlog_names(entry):
+            add_queue(Queue(vhost, queue, default_type, {SINGLE_CONSUMER: True}))
+            topology.bindings.append(Binding(vhost, entry["exchange"], queue, queue))
+            topology.backlogs.add((vhost, queue))
     if wanted["dead_letters"]:
         for vhost in dict.fromkeys([*wanted["vhosts"], *(vhost for vhost, _queue in topology.queues)]):
             add_exchange(Exchange(vhost, wanted["dead_letters"], "fanout"))
@@ -258,11 +275,25 @@ def policies(topology: Topology, wanted: dict[str, Any], version: tuple[int, ...
         if names["classic"] and (dead_letters or mirroring):
             policy(POLICIES[1], vhost, "classic_queues", exactly(names["classic"]), {**dead_letters, **mirroring})
         if letters and wanted["mirrored"]:
-            policy(POLICIES[2], vhost, "classic_queues", exactly([letters]), mirroring)
+            policy(POLICIES[2], vhost, "classic_queues", exactly([letters]), {**mirroring, **retention(wanted)})
         elif letters:
             limit = {"delivery-limit": max(DEAD_LETTER_DELIVERY_LIMIT, wanted["delivery_limit"])}
-            policy(POLICIES[2], vhost, "quorum_queues", exactly([letters]), limit)
+            policy(POLICIES[2], vhost, "quorum_queues", exactly([letters]), {**limit, **retention(wanted)})
     return made
+
+
+def retention(wanted: dict[str, Any]) -> dict[str, Any]:
+    """The policy keys that bound a dead-letter queue.
+
+    The queue must drop its oldest messages. If it rejected new ones, at-least-once dead-lettering would keep them in their source queues.
+    """
+    limits = {
+        "max-length": wanted["dead_letters_max_messages"],
+        "max-length-bytes": wanted["dead_letters_max_bytes"],
+        "message-ttl": wanted["dead_letters_expiry_seconds"] * 1000,
+    }
+    chosen = {key: value for key, value in limits.items() if value}
+    return {**chosen, "overflow": "drop-head"} if chosen else {}
 
 
 def refuses_when_full(queue: Queue) -> bool:
@@ -323,16 +354,7 @@ def plan(live: dict[str, list[dict[str, Any]]], topology: Topology, ignore: list
         for name, each in topology.exchanges.items()
         if name not in exchanges
     ]
-    found.changes += [
-        Change(
-            f"create the {each.type} queue {each.name} in vhost {each.vhost}",
-            "PUT",
-            path("queues", *name),
-            {"durable": True, "auto_delete": False, "arguments": {QUEUE_TYPE: each.type, **each.arguments}},
-        )
-        for name, each in topology.queues.items()
-        if name not in queues
-    ]
+    found.changes += [create(each) for name, each in topology.queues.items() if name not in queues]
     found.changes += [bind(binding) for binding in missing]
     on_rings = {(each["vhost"], each["source"], each["destination"]) for each in live["bindings"]}
     hashed = [binding for binding in missing if topology.is_hashed(binding)]
@@ -343,9 +365,13 @@ def plan(live: dict[str, list[dict[str, Any]]], topology: Topology, ignore: list
     )
     # After the exchange that they name: what is dead-lettered to nowhere is lost.
     found.changes += plan_policies(live["policies"], topology.policies)
-    general = {policy["vhost"] for policy in live["policies"] if policy["name"] == POLICIES[0]}
-    finer = [policy for policy in topology.policies if policy["name"] == POLICIES[3] and policy["vhost"] in general]
-    found.refinements = [change.says for change in (*map(bind, placed), *plan_policies(live["policies"], finer))]
+    optional = [
+        *map(bind, placed),
+        *(create(topology.queues[name]) for name in sorted(topology.backlogs) if name not in queues),
+        *(bind(each) for each in missing if (each.vhost, each.destination) in topology.backlogs),
+        *plan_policies(live["policies"], refining_policies(live["policies"], topology)),
+    ]
+    found.refinements = [change.says for change in optional]
     removals, refused = plan_removals(live, exchanges, queues, topology)
     found.changes += removals
     found.conflicts += refused
@@ -361,6 +387,31 @@ def plan(live: dict[str, list[dict[str, Any]]], topology: Topology, ignore: list
     ]
     found.undeclared = undeclared(live, topology, ignore)
     return found
+
+
+def refining_policies(live: list[dict[str, Any]], topology: Topology) -> list[dict[str, Any]]:
+    """The policies whose present state, as an earlier release left it, works too."""
+    definitions = {(policy["vhost"], policy["name"]): policy["definition"] for policy in live}
+
+    def refines(policy: dict[str, Any]) -> bool:
+        vhost, name = policy["vhost"], policy["name"]
+        if name == POLICIES[3]:
+            return (vhost, POLICIES[0]) in definitions
+        if name == POLICIES[2]:
+            return (vhost, name) in definitions
+        # A pattern that lists queues by name grows with the backlog queues.
+        return bool(topology.backlogs) and definitions.get((vhost, name)) == policy["definition"]
+
+    return list(filter(refines, topology.policies))
+
+
+def create(queue: Queue) -> Change:
+    return Change(
+        f"create the {queue.type} queue {queue.name} in vhost {queue.vhost}",
+        "PUT",
+        path("queues", queue.vhost, queue.name),
+        {"durable": True, "auto_delete": False, "arguments": {QUEUE_TYPE: queue.type, **queue.arguments}},
+    )
 
 
 def removes_queue(change: Change) -> bool:
@@ -530,6 +581,30 @@ def shadowed(live: dict[Name, dict[str, Any]], policies_there: list[dict[str, An
     ]
 
 
+def overridden_limits(live: dict[str, list[dict[str, Any]]], topology: Topology) -> list[str]:
+    """Warnings about dead-letter queues whose limits are lost because another policy applies."""
+    definitions = {(policy["vhost"], policy["name"]): policy["definition"] for policy in live["policies"]}
+    own = {policy["vhost"]: policy for policy in topology.policies if policy["name"] == POLICIES[2]}
+    warnings = []
+    for queue in live["queues"]:
+        vhost, applied = queue["vhost"], queue.get("policy")
+        if vhost not in own or own[vhost]["pattern"] != exactly([queue["name"]]):
+            continue
+        if applied in POLICIES or (vhost, applied) not in definitions:
+            continue
+        lost = [
+            key
+            for key in ("max-length", "max-length-bytes", "message-ttl")
+            if key in own[vhost]["definition"] and key not in definitions[vhost, applied]
+        ]
+        if lost:
+            warnings.append(
+                f"The queue {queue['name']} in vhost {vhost} lacks {', '.join(lost)}, because the policy "
+                f"{applied} overrides the collection's policy. Exclude the queue from the pattern of that policy."
+            )
+    return warnings
+
+
 def is_used(queue: dict[str, Any]) -> bool:
     return bool(queue.get("leaderless") or queue.get("messages") or queue.get("consumers"))
 
@@ -667,7 +742,11 @@ def exported(live: dict[str, list[dict[str, Any]]], dead_letters: str, ignore: l
         for name in sorted(exchanges)
         if exchanges[name]["type"] == HASH and (entry := _partitioned(name, exchanges[name], queues, bindings))
     ]
-    folded = {(entry.get("vhost", "/"), queue) for entry in partitions for queue in partition_names(entry)}
+    folded = {
+        (entry.get("vhost", "/"), queue)
+        for entry in partitions
+        for queue in (*partition_names(entry), *backlog_names(entry))
+    }
     whole = {(entry.get("vhost", "/"), entry["name"]) for entry in partitions}
     patterns = [re.compile(pattern) for pattern in hidden]
     return {
@@ -718,6 +797,11 @@ def _partitioned(
     others = {each["source"] for queue in bound for each in bindings[queue] if each["routing_key"] == queue[1]}
     if len(others) == 1:
         entry["exchange"] = others.pop()
+        backlogs = 0
+        while all((vhost, f"{queue}.backlog.{backlogs}") in queues for _vhost, queue in bound):
+            backlogs += 1
+        if backlogs != BACKLOG_QUEUES:
+            entry["backlog_queues"] = backlogs
     return entry
 
 

@@ -68,6 +68,9 @@ rabbitmq_topology:
     - {name: ai.tasks, partitions: 10, partition_by: agent_id, routing_key_pattern: "ai.tasks.{partition}", exchange: tasks}
 rabbitmq_topology_ignore: [^celery, pidbox, ^federation]
 rabbitmq_dead_letters: dead-letters
+rabbitmq_dead_letters_max_bytes: 1073741824
+rabbitmq_dead_letters_max_messages: 10000
+rabbitmq_dead_letters_expiry_seconds: 1209600
 rabbitmq_delivery_limit: 20
 rabbitmq_mirrored_queues: false
 

@@ -489,6 +489,12 @@ argument_specs:
                   An additional exchange to which each partition queue is bound, with the queue name as the routing key. Celery workers need this
                   binding.
                 type: str
+              backlog_queues:
+                description: >-
+                  Number of queues C(<partition queue>.backlog.<number>) for each partition. Workers move a tenant's backlog to such a queue. The queues
+                  are declared only if C(exchange) is set.
+                type: int
+                default: 2
       rabbitmq_topology_ignore: &rabbitmq_topology_ignore
         description: >-
           Regular expressions for the names of exchanges and queues that other software manages. Matching objects are not reported as undeclared.
@@ -502,6 +508,18 @@ argument_specs:
         description: Name of the dead-letter exchange and the dead-letter queue in each virtual host. An empty string disables dead-lettering.
         type: str
         default: dead-letters
+      rabbitmq_dead_letters_max_bytes: &rabbitmq_dead_letters_max_bytes
+        description: Maximum total size of the message bodies in each dead-letter queue, in bytes. A full queue drops its oldest messages. V(0) means no limit.
+        type: int
+        default: 1073741824
+      rabbitmq_dead_letters_max_messages: &rabbitmq_dead_letters_max_messages
+        description: Maximum number of messages in each dead-letter queue. A full queue drops its oldest messages. V(0) means no limit.
+        type: int
+        default: 10000
+      rabbitmq_dead_letters_expiry_seconds: &rabbitmq_dead_letters_expiry_seconds
+        description: Time after which a dead letter is deleted, in seconds. The default is 14 days. V(0) means no expiry.
+        type: int
+        default: 1209600
       rabbitmq_delivery_limit: &rabbitmq_delivery_limit
         description: Maximum number of redeliveries from a quorum queue before a message is dead-lettered.
         type: int
@@ -557,6 +575,9 @@ argument_specs:
         default: *topology
       rabbitmq_topology_ignore: *rabbitmq_topology_ignore
       rabbitmq_dead_letters: *rabbitmq_dead_letters
+      rabbitmq_dead_letters_max_bytes: *rabbitmq_dead_letters_max_bytes
+      rabbitmq_dead_letters_max_messages: *rabbitmq_dead_letters_max_messages
+      rabbitmq_dead_letters_expiry_seconds: *rabbitmq_dead_letters_expiry_seconds
       rabbitmq_delivery_limit: *rabbitmq_delivery_limit
       rabbitmq_mirrored_queues: *rabbitmq_mirrored_queues
       rabbitmq_health_timeout_seconds: *rabbitmq_health_timeout_seconds
@@ -578,6 +599,9 @@ argument_specs:
       rabbitmq_topology: *rabbitmq_topology_unchecked
       rabbitmq_topology_ignore: *rabbitmq_topology_ignore
       rabbitmq_dead_letters: *rabbitmq_dead_letters
+      rabbitmq_dead_letters_max_bytes: *rabbitmq_dead_letters_max_bytes
+      rabbitmq_dead_letters_max_messages: *rabbitmq_dead_letters_max_messages
+      rabbitmq_dead_letters_expiry_seconds: *rabbitmq_dead_letters_expiry_seconds
       rabbitmq_delivery_limit: *rabbitmq_delivery_limit
       rabbitmq_mirrored_queues: *rabbitmq_mirrored_queues
       rabbitmq_health_timeout_seconds: *rabbitmq_health_timeout_seconds
@@ -641,6 +665,9 @@ argument_specs:
       rabbitmq_topology: *rabbitmq_topology_unchecked
       rabbitmq_topology_ignore: *rabbitmq_topology_ignore
       rabbitmq_dead_letters: *rabbitmq_dead_letters
+      rabbitmq_dead_letters_max_bytes: *rabbitmq_dead_letters_max_bytes
+      rabbitmq_dead_letters_max_messages: *rabbitmq_dead_letters_max_messages
+      rabbitmq_dead_letters_expiry_seconds: *rabbitmq_dead_letters_expiry_seconds
       rabbitmq_delivery_limit: *rabbitmq_delivery_limit
       rabbitmq_mirrored_queues: *rabbitmq_mirrored_queues
       rabbitmq_health_timeout_seconds: *rabbitmq_health_timeout_seconds
@@ -728,6 +755,9 @@ argument_specs:
       rabbitmq_topology: *rabbitmq_topology_unchecked
       rabbitmq_topology_ignore: *rabbitmq_topology_ignore
       rabbitmq_dead_letters: *rabbitmq_dead_letters
+      rabbitmq_dead_letters_max_bytes: *rabbitmq_dead_letters_max_bytes
+      rabbitmq_dead_letters_max_messages: *rabbitmq_dead_letters_max_messages
+      rabbitmq_dead_letters_expiry_seconds: *rabbitmq_dead_letters_expiry_seconds
       rabbitmq_delivery_limit: *rabbitmq_delivery_limit
       rabbitmq_mirrored_queues: *rabbitmq_mirrored_queues
       rabbitmq_health_timeout_seconds: *rabbitmq_health_timeout_seconds

@@ -29,6 +29,13 @@
         Remove the policy and use quorum queues, which are replicated.
     - holds: "{{ not rabbitmq_topology.partitions | default([]) or 'rabbitmq_consistent_hash_exchange' in rabbitmq_plugins }}"
       otherwise: rabbitmq_topology has partitions, but rabbitmq_plugins lacks rabbitmq_consistent_hash_exchange. Add the plugin to the list.
+    - holds: "{{ rabbitmq_dead_letters_max_bytes | int >= 0 }}"
+      otherwise: rabbitmq_dead_letters_max_bytes is {{ rabbitmq_dead_letters_max_bytes }}. Set it to a positive number of bytes, or to 0 for no limit.
+    - holds: "{{ rabbitmq_dead_letters_max_messages | int >= 0 }}"
+      otherwise: rabbitmq_dead_letters_max_messages is {{ rabbitmq_dead_letters_max_messages }}. Set it to a positive number, or to 0 for no limit.
+    - holds: "{{ 0 <= rabbitmq_dead_letters_expiry_seconds | int <= 315360000 }}"
+      otherwise: >-
+        rabbitmq_dead_letters_expiry_seconds is {{ rabbitmq_dead_letters_expiry_seconds }}. Set it to at most 315360000 (10 years), or to 0 for no expiry.
   loop_control:
     label: "{{ 'passed' if item.holds else item.otherwise | truncate(60) }}"
   when: not item.holds

@@ -10,12 +10,13 @@ __rabbitmq_administrator:
   tags: [administrator]
   permissions: >-
     {{ __rabbitmq_present_vhosts | map('community.general.dict_kv', 'vhost') | list }}
-# The users of the workers, Flower and the autoscaler, by what the inventory says of these. One that rabbitmq_users lists is as it is there.
+# The users of the workers, Flower, the autoscaler and the agents, from their inventory variables. An entry in rabbitmq_users takes precedence.
 __rabbitmq_clients:
   celery:
     name: "{{ groups['agents'] | default([]) | map('extract', hostvars, 'celery_rabbitmq_user') | select('defined') | first | default('celery') }}"
     password: "{{ groups['agents'] | default([]) | map('extract', hostvars, 'celery_rabbitmq_password') | select('defined') | first | default('') }}"
     vhost: "{{ groups['agents'] | default([]) | map('extract', hostvars, 'celery_rabbitmq_vhost') | select('defined') | first | default('/') }}"
+    reads: "{{ rabbitmq_dead_letters }}" # for erasures
   flower:
     name: "{{ groups['flower'] | default([]) | map('extract', hostvars, 'flower_rabbitmq_user') | select('defined') | first | default('flower') }}"
     password: "{{ groups['flower'] | default([]) | map('extract', hostvars, 'flower_rabbitmq_password') | select('defined') | first | default('') }}"
@@ -26,6 +27,15 @@ __rabbitmq_clients:
     password: >-
       {{ groups['swarm_managers'] | default([]) | map('extract', hostvars, 'autoscaler_rabbitmq_password') | select('defined') | first | default('') }}
     vhost: /
+  agent:
+    name: "{{ __rabbitmq_agent_user }}"
+    # Other programs share the application's user, so its permissions are never narrowed.
+    password: >-
+      {{ '' if __rabbitmq_agent_user in ['application', rabbitmq_application_user] else
+         groups['swarm_managers'] | map('extract', hostvars, 'agent_rabbitmq_password') | select('defined') | first | default('') }}
+    vhost: "{{ groups['swarm_managers'] | default([]) | map('extract', hostvars, 'agent_rabbitmq_vhost') | select('defined') | first | default('/') }}"
+__rabbitmq_agent_user: >-
+  {{ groups['swarm_managers'] | default([]) | map('extract', hostvars, 'agent_rabbitmq_user') | select('defined') | first | default('application') }}
 __rabbitmq_client_users: >-
   {{ __rabbitmq_clients | sutazai.platform.rabbitmq_clients(rabbitmq_topology,
                             rabbitmq_users | map(attribute='name') | list + rabbitmq_absent_users + [rabbitmq_admin_user]) }}

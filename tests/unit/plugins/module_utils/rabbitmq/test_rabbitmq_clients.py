@@ -11,6 +11,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.clients 
 ROOT = pathlib.Path(__file__).parents[5]
 TOPOLOGY = yaml.safe_load((ROOT / "roles/rabbitmq/defaults/main.yml").read_text(encoding="utf-8"))["rabbitmq_topology"]
 CLIENTS = {name: {"name": name, "password": f"of-{name}", "vhost": "/"} for name in ("celery", "flower", "autoscaler")}
+CLIENTS["celery"]["reads"] = "dead-letters"
 
 
 def test_they_are_those_that_inventories_have_listed_by_hand():
@@ -39,3 +40,8 @@ def test_workers_reach_the_queues_that_are_declared_in_their_virtual_host():
     names = re.compile("|".join(f"(?:{pattern})$" for pattern in declared(topology, "/")))
     reached = [name for name in ("a.b", "a-b", "gone", "other", "by.agent.2", "by.agent") if names.match(name)]
     assert reached == ["a.b", "by.agent.2"]
+
+
+def test_workers_reach_the_backlog_queues_of_any_name_pattern():
+    topology = {"partitions": [{"name": "p", "partitions": 3, "routing_key_pattern": "p{partition}.tasks"}]}
+    assert any(re.fullmatch(pattern, "p2.tasks.backlog.1") for pattern in declared(topology, "/"))

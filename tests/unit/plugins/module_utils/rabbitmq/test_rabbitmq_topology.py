@@ -46,6 +46,7 @@ def partitioned(**more):
         "partition_by": "agent_id",
         "routing_key_pattern": None,
         "exchange": "tasks",
+        "backlog_queues": 0,
         **more,
     }
 
@@ -56,6 +57,9 @@ def wanted(**more):
         "queues": [queue("inference", priority=10), queue("training", priority=3)],
         "partitions": [],
         "dead_letters": "dead-letters",
+        "dead_letters_max_bytes": 0,
+        "dead_letters_max_messages": 0,
+        "dead_letters_expiry_seconds": 0,
         "vhosts": ["/"],
         "delivery_limit": 20,
         "mirrored": False,
@@ -480,13 +484,25 @@ def test_an_exchange_is_removed_when_nothing_is_bound_to_it():
     ]
 
 
-@pytest.mark.parametrize("more", [{}, {"routing_key_pattern": "t-{partition}", "exchange": None}])
+@pytest.mark.parametrize(
+    "more",
+    [
+        {},
+        {"backlog_queues": 2},
+        {"backlog_queues": 3},
+        {"routing_key_pattern": "t-{partition}", "exchange": None, "backlog_queues": 2},
+    ],
+)
 def test_an_export_declares_what_is_there(more):
     entry = partitioned(**more)
     live = built(queues=[queue("inference", single_active_consumer=True)], partitions=[entry])
     exported = model.exported(live, "dead-letters", IGNORE)
     assert exported["partitions"] == [
-        {key: value for key, value in entry.items() if value is not None and key != "vhost"}
+        {
+            key: value
+            for key, value in entry.items()
+            if value is not None and (key, value) not in (("vhost", "/"), ("backlog_queues", 2))
+        }
     ]
     again = {
         "exchanges": [exchange(**each) for each in exported["exchanges"]],
@@ -494,7 +510,8 @@ def test_an_export_declares_what_is_there(more):
             queue(**{**each, "bindings": [binding(**one) for one in each["bindings"]]}) for each in exported["queues"]
         ],
         "partitions": [
-            {**partitioned(routing_key_pattern=None, exchange=None), **each} for each in exported["partitions"]
+            {**partitioned(routing_key_pattern=None, exchange=None, backlog_queues=2), **each}
+            for each in exported["partitions"]
         ],
     }
     found = planned(live, **again)
@@ -549,3 +566,43 @@ def test_an_export_omits_the_bindings_of_celerys_delayed_delivery():
 def test_the_role_knows_the_policies_that_are_made_here():
     known = yaml.safe_load((ROLE / "vars/main.yml").read_text(encoding="utf-8"))["__rabbitmq_own_policies"]
     assert tuple(known) == model.POLICIES
+
+
+LIMITS = {"dead_letters_max_bytes": 4096, "dead_letters_max_messages": 50, "dead_letters_expiry_seconds": 60}
+
+
+@pytest.mark.parametrize(("version", "mirrored"), [(OLD, False), (OLD, True), (NOW, False)])
+def test_only_the_dead_letter_queue_is_limited_and_it_drops_its_oldest_messages(version, mirrored):
+    policies = model.declared(wanted(mirrored=mirrored, **LIMITS), version).policies
+    limits = {"max-length-bytes": 4096, "max-length": 50, "message-ttl": 60_000, "overflow": "drop-head"}
+    assert [each["name"] for each in policies if re.search(each["pattern"], "dead-letters")] == ["sutazai-dead-letters"]
+    assert [each["name"] for each in policies if "message-ttl" in each["definition"]] == ["sutazai-dead-letters"]
+    assert limits.items() <= find(policies, "sutazai-dead-letters")["definition"].items()
+
+
+@pytest.mark.parametrize("version", [OLD, NOW])
+def test_a_released_topology_is_upgraded_in_place_and_is_healthy_until_then(version):
+    found = planned(
+        built(version, partitions=[partitioned()]), version, partitions=[partitioned(backlog_queues=2)], **LIMITS
+    )
+    assert found.conflicts == [] and not found.after_emptiness
+    assert "change the policy sutazai-dead-letters in vhost /" in found.refinements
+    assert sorted(change.says for change in found.changes) == sorted(found.refinements)
+    created = {change.path.rpartition("/")[2] for change in found.changes if change.path.startswith("/api/queues/")}
+    assert created == {f"ai.tasks.{partition}.backlog.{number}" for partition in range(10) for number in range(2)}
+    assert {change.path.split("/")[5] for change in found.changes if change.method == "POST"} == {"tasks"}
+
+
+def test_a_negative_number_of_backlog_queues_is_rejected():
+    with pytest.raises(model.CannotDeclare, match=r"backlog_queues of the partitioned exchange ai\.tasks is -1"):
+        model.declared(wanted(partitions=[partitioned(backlog_queues=-1)]), NOW)
+
+
+def test_a_policy_that_removes_the_limits_of_the_dead_letters_is_reported():
+    live, topology = built(**LIMITS), model.declared(wanted(**LIMITS), NOW)
+    assert model.overridden_limits(live, topology) == []
+    live["policies"].append({"vhost": "/", "name": "mine", "definition": {"max-length": 5}})
+    for each in live["queues"]:
+        each["policy"] = "mine"
+    (warning,) = model.overridden_limits(live, topology)
+    assert "dead-letters in vhost / lacks max-length-bytes, message-ttl, because the policy mine" in warning
