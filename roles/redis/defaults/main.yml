@@ -12,6 +12,7 @@ redis_replication_user: replication
 redis_previous_replication_password: ""
 redis_metrics_password: ""
 redis_previous_application_password: ""
+redis_previous_agent_password: ""
 redis_users:
   - name: application
     password: "{{ redis_application_password }}"

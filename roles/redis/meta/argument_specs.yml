@@ -99,6 +99,13 @@ argument_specs:
         type: str
         no_log: true
         default: ""
+      redis_previous_agent_password: &redis_previous_agent_password
+        description: >-
+          Previous value of C(agent_redis_password), which stays valid while this variable is set. The role creates a restricted user for the agents if
+          C(agent_redis_user) is neither V(application) nor in O(redis_users).
+        type: str
+        no_log: true
+        default: ""
       redis_users: &redis_users
         description: ACL users for applications. The user C(default) is disabled. Changes are applied without a restart.
         type: list
@@ -497,6 +504,7 @@ argument_specs:
       redis_previous_replication_password: *redis_previous_replication_password
       redis_application_password: *redis_application_password
       redis_previous_application_password: *redis_previous_application_password
+      redis_previous_agent_password: *redis_previous_agent_password
       redis_users: *redis_users
       redis_user_commands: *redis_user_commands
       redis_tls_ca_file: *redis_tls_ca_file

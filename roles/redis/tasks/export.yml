@@ -35,7 +35,7 @@
       {%- for line in __redis_own.users | default([]) -%}
       {%- set words = line.split() -%}
       {%- if words[1] not in ['default', redis_admin_user, redis_replication_user] + ([redis_sentinel_user] if redis_mode == 'sentinel' else [])
-                             + (['metrics'] if redis_metrics_password else []) -%}
+                             + (['metrics'] if redis_metrics_password else []) + __redis_agent_users | map(attribute='name') | list -%}
       {%- set _ = users.append({
             'name': words[1],
             'enabled': 'on' in words[2:],

@@ -16,7 +16,8 @@
     - that: "{{ __redis_user_names | unique | length == __redis_user_names | length }}"
       otherwise: >-
         The Redis user names must be unique, but they are {{ __redis_user_names | join(', ') }}. The name 'default' is reserved. The name 'metrics' is also
-        reserved if redis_metrics_password is set. Rename the duplicate in redis_users, redis_admin_user, redis_replication_user or redis_sentinel_user.
+        reserved if redis_metrics_password is set. Rename the duplicate in redis_users, redis_admin_user, redis_replication_user, redis_sentinel_user
+        or agent_redis_user.
     - that: "{{ __redis_user_names | reject('match', '^[A-Za-z0-9_.-]+$') | length == 0 }}"
       otherwise: >-
         Invalid Redis user name: {{ __redis_user_names | reject('match', '^[A-Za-z0-9_.-]+$') | join(', ') }}. Use only letters, digits, '_', '.' and
@@ -52,4 +53,4 @@
   vars:
     __redis_user_names: >-
       {{ ['default', redis_admin_user, redis_replication_user] + ([redis_sentinel_user] if redis_mode == 'sentinel' else [])
-         + (['metrics'] if redis_metrics_password else []) + redis_users | map(attribute='name') | list }}
+         + (['metrics'] if redis_metrics_password else []) + (redis_users + __redis_agent_users) | map(attribute='name') | list }}

@@ -59,6 +59,25 @@ __redis_credentials_files:
   - path: "{{ __redis_credentials_file }}"
     content: "{{ lookup('sutazai.platform.template', 'admin.env.j2') }}"
     mode: "0600"
+# The agents' own user, from their inventory variables. An entry in redis_users takes precedence.
+__redis_agent_users: >-
+  {{ [__redis_agent] if __redis_agent.password and __redis_agent.name not in ['application'] + redis_users | map(attribute='name') | list else [] }}
+__redis_agent:
+  name: "{{ groups['swarm_managers'] | default([]) | map('extract', hostvars, 'agent_redis_user') | select('defined') | first | default('application') }}"
+  password: "{{ groups['swarm_managers'] | default([]) | map('extract', hostvars, 'agent_redis_password') | select('defined') | first | default('') }}"
+  previous_password: "{{ redis_previous_agent_password }}"
+  keys: ["task:*"]
+  channels: ["updates:answers:*"]
+  commands: "{{ __redis_agent_commands + __redis_agent_mode_commands[redis_mode] }}"
+  sentinel_rules: -@all +sentinel|masters
+# Rules in parentheses are selectors: their commands apply only to their own keys and channels.
+__redis_agent_commands:
+  - +get +lrange +smembers +del +subscribe +ping
+  - (~tenant:*:unfinished +eval +time +zadd +zrem +zcard +zscore +zremrangebyscore +expire)
+__redis_agent_mode_commands:
+  cluster: [+cluster|slots, +command, +asking]
+  # With PUBLISH on other channels, an agent could send a forged result to another agent.
+  sentinel: [+wait, (+publish &updates:replicated)]
 # What tasks/verify.yml signs in with. While the administrator's password is being changed, some nodes know only the older one.
 __redis_sign_in_password: "{{ redis_admin_password }}"
 # Membership comes from inventory variables alone, so that --limit changes nothing about it.
