@@ -89,6 +89,28 @@ options:
     type: list
     elements: str
     default: []
+  no_new_privileges:
+    description:
+      - Whether to prevent processes from gaining privileges, for example through setuid programs.
+      - Swarm supports this setting from Docker 25. While a node runs an older version, the module omits it and warns.
+    type: bool
+    default: false
+    version_added: "0.2.0"
+  process_limit:
+    description: Maximum number of processes and threads in each container. V(0) means no limit.
+    type: int
+    default: 0
+    version_added: "0.2.0"
+  log_driver:
+    description: Logging driver of the containers. If empty, each Docker daemon uses its default driver.
+    type: str
+    default: ""
+    version_added: "0.2.0"
+  log_options:
+    description: Options of O(log_driver).
+    type: dict
+    default: {}
+    version_added: "0.2.0"
   init:
     description: Whether to run an init process that reaps zombie processes.
     type: bool
@@ -371,7 +393,7 @@ import json
 import time
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import service as model
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import (
     CONNECTION_ARGUMENTS,
@@ -452,6 +474,10 @@ ARGUMENTS = {
     "user": {"type": "str", "default": ""},
     "read_only": {"type": "bool", "default": False},
     "drop_capabilities": _list(),
+    "no_new_privileges": {"type": "bool", "default": False},
+    "process_limit": {"type": "int", "default": 0},
+    "log_driver": {"type": "str", "default": ""},
+    "log_options": {"type": "dict", "default": {}},
     "init": {"type": "bool", "default": False},
     "tmpfs": _list(),
     "extra_hosts": _list(),
@@ -495,9 +521,10 @@ def content_of(each: dict[str, Any]) -> bytes:
 
 
 class Service:
-    def __init__(self, module: AnsibleModule) -> None:
+    def __init__(self, module: RedactingModule) -> None:
         self.module, self.given = module, module.params
-        self.engine = Engine(self.given["socket"])
+        # API versions before 1.44 drop NoNewPrivileges without an error.
+        self.engine = Engine(self.given["socket"], newest=self.given["no_new_privileges"])
         self.result: dict[str, Any] = {
             "changed": False,
             "created": False,
@@ -505,7 +532,7 @@ class Service:
             "removed": [],
             "problems": [],
         }
-        for name in ("labels", "container_labels", "environment"):
+        for name in ("labels", "container_labels", "environment", "log_options"):
             self.given[name] = {key: str(value) for key, value in self.given[name].items()}
         image, user, password = (self.given[name] for name in ("image", "registry_username", "registry_password"))
         self.login = login(image or "", user, password)
@@ -520,6 +547,12 @@ class Service:
                 f"{given['name']}: this host's kernel has no IPVS, which is required by "
                 f"{' and '.join(needing)}. Set endpoint_mode to dnsrr and each port's mode to host, or install "
                 "a kernel with the ip_vs module on all nodes."
+            )
+        if given["no_new_privileges"] and (old := model.without_no_new_privileges(self.engine.get("/nodes"))):
+            given["no_new_privileges"] = False
+            self.module.warn(
+                f"Swarm cannot set no-new-privileges for {given['name']}, because Docker is older than version 25 on "
+                f"{', '.join(old)}. Upgrade these hosts, or set no-new-privileges in their daemon.json."
             )
         salt = self.engine.get("/swarm")["ID"]
         contents: dict[str, tuple[str, bytes]] = {}
@@ -651,7 +684,7 @@ class Service:
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = RedactingModule(
         argument_spec=ARGUMENTS, supports_check_mode=True, required_if=[("state", "present", ("image",))]
     )
     service = Service(module)

@@ -11,6 +11,8 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ansible_collections.sutazai.platform.plugins.module_utils.common.problems import version_tuple
+
 NANO = 1_000_000_000
 SECOND = 1_000_000_000
 #: Says whose a secret or config is: those that a service has no use for any more are removed.
@@ -18,6 +20,7 @@ OWNER = "sutazai.owner"
 #: Says with which login nodes get a service's image.
 LOGIN = "sutazai.registry-login"
 KEEP = -1
+NO_NEW_PRIVILEGES_SINCE = 25
 #: Times and sizes that Swarm takes for "not set".
 UNSET = (None, 0, "", False)
 
@@ -79,6 +82,20 @@ def _healthcheck(given: Mapping[str, Any]) -> dict[str, Any] | None:
     }
 
 
+def _log_driver(given: Mapping[str, Any]) -> dict[str, Any] | None:
+    return {"Name": given["log_driver"], "Options": dict(given["log_options"])} if given["log_driver"] else None
+
+
+def without_no_new_privileges(nodes: Iterable[Mapping[str, Any]]) -> list[str]:
+    """The nodes whose Docker daemon would silently drop the setting, which Swarm has had since Docker 25."""
+    descriptions = [node["Description"] for node in nodes if node["Description"].get("Engine")]
+    return sorted(
+        each["Hostname"]
+        for each in descriptions
+        if version_tuple(each["Engine"].get("EngineVersion", ""))[:1] < (NO_NEW_PRIVILEGES_SINCE,)
+    )
+
+
 def specification(
     given: Mapping[str, Any], replicas: int, names: Mapping[str, str], ids: Mapping[str, str]
 ) -> dict[str, Any]:
@@ -93,6 +110,7 @@ def specification(
         "User": given["user"],
         "ReadOnly": given["read_only"],
         "CapabilityDrop": list(given["drop_capabilities"]),
+        "Privileges": {"NoNewPrivileges": True} if given["no_new_privileges"] else None,
         "Init": given["init"],
         "Hosts": list(given["extra_hosts"]),
         "DNSConfig": {"Nameservers": list(given["dns_servers"])},
@@ -107,7 +125,11 @@ def specification(
         "Labels": dict(given["labels"]),
         "TaskTemplate": {
             "ContainerSpec": container,
-            "Resources": {"Limits": resources(given["limits"]), "Reservations": resources(given["reservations"])},
+            "Resources": {
+                "Limits": {**resources(given["limits"]), "Pids": given["process_limit"]},
+                "Reservations": resources(given["reservations"]),
+            },
+            "LogDriver": _log_driver(given),
             "RestartPolicy": {
                 "Condition": restart["condition"],
                 "Delay": int(restart["delay_seconds"] * SECOND),
@@ -172,6 +194,7 @@ def settings(spec: Mapping[str, Any]) -> dict[str, Any]:
         "max_replicas_per_node": placement.get("MaxReplicas", 0),
         "limits": amounts("Limits"),
         "reservations": amounts("Reservations"),
+        "process_limit": ((template.get("Resources") or {}).get("Limits") or {}).get("Pids", 0),
         "stop_grace_seconds": container.get("StopGracePeriod", 0) / SECOND,
         "restart_policy": {
             "condition": restart.get("Condition", ""),
@@ -199,7 +222,7 @@ def differences(wanted: Any, present: Any, path: str = "") -> list[str]:
             line for key in wanted for line in differences(wanted[key], there.get(key), f"{path}.{key}".lstrip("."))
         ]
         # Labels and the like, where what is there too much counts.
-        if path.endswith("Labels"):
+        if path.endswith(("Labels", "LogDriver.Options")):
             found += [f"{path}.{key}" for key in there if key not in wanted]
         return found
     if isinstance(wanted, list):

@@ -22,6 +22,7 @@ agent_constraints: [node.labels.sutazai.agents == true]
 agent_max_replicas_per_node: 0
 agent_limit_cpus: 2
 agent_limit_memory_bytes: 4294967296
+agent_limit_processes: 512
 agent_reservation_cpus: 1
 agent_reservation_memory_bytes: 2147483648
 
@@ -46,10 +47,29 @@ agent_execution: queue
 agent_lame_duck_seconds: 5
 agent_drain_seconds: 60
 agent_stop_grace_seconds: "{{ agent_lame_duck_seconds | int + agent_drain_seconds | int + 10 }}"
+# Fabio prefers the longest prefix. Without the long ones, new agents would get no requests while an old agent has these tags.
 agent_tags:
   [ai, inference, v1, urlprefix-/v1/tasks, urlprefix-/v1/agents, urlprefix-/v1/chat/, urlprefix-/v1/embeddings, urlprefix-/v1/models,
-   urlprefix-/v1/memory/, urlprefix-/v1/openapi.json, urlprefix-/v1/history]
+   urlprefix-/v1/memory/, urlprefix-/v1/openapi.json, urlprefix-/v1/history, urlprefix-/v1/erasures, urlprefix-/v1]
 agent_environment: {}
+agent_identity_mode: "{{ 'signed' if __agent_consumers else 'none' }}"
+agent_log_driver: journald
+agent_log_options: "{{ {'tag': 'sutazai-agent'} if agent_log_driver == 'journald' else {} }}"
+
+# Limits on requests
+agent_max_body_bytes: 1048576
+agent_max_json_values: 50000
+agent_max_json_depth: 64
+agent_max_string_characters: 1000000
+agent_max_messages: 2048
+agent_max_message_parts: 256
+agent_max_stop_sequences: 16
+agent_max_embedding_inputs: 2048
+agent_max_passages: 200
+agent_max_search_results: 50
+agent_max_history_page_tasks: 1000
+agent_max_history_page_bytes: 4194304
+agent_limits_unfinished_per_tenant: 256
 
 # What they work with
 agent_rabbitmq_nodes: "{{ groups['rabbitmq'] | default([]) | map('extract', hostvars, 'platform_address') | map('regex_replace', '$', ':5671') | list }}"

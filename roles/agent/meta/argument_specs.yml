@@ -98,6 +98,10 @@ argument_specs:
         description: Memory limit of each agent, in bytes.
         type: int
         default: 4294967296
+      agent_limit_processes:
+        description: Maximum number of processes and threads in each agent's container. V(0) means no limit.
+        type: int
+        default: 512
       agent_reservation_cpus:
         description: CPU reservation of each agent, in cores.
         type: float
@@ -195,18 +199,89 @@ argument_specs:
         elements: str
         default:
           [ai, inference, v1, urlprefix-/v1/tasks, urlprefix-/v1/agents, urlprefix-/v1/chat/, urlprefix-/v1/embeddings, urlprefix-/v1/models,
-           urlprefix-/v1/memory/, urlprefix-/v1/openapi.json, urlprefix-/v1/history]
+           urlprefix-/v1/memory/, urlprefix-/v1/openapi.json, urlprefix-/v1/history, urlprefix-/v1/erasures, urlprefix-/v1]
       agent_environment:
         description: Additional environment variables for the agent, as listed in C(runtime/README.md). Do not put secrets here.
         type: dict
         default: {}
+      agent_identity_mode:
+        description:
+          - How agents identify a request's consumer. The default is V(signed) if C(gateway_routes) has consumers, and V(none) otherwise.
+          - V(signed) accepts only requests whose identity a load balancer has signed with one of C(platform_identity_keys).
+          - V(gateway) trusts the unsigned header C(X-Consumer-Custom-ID) from any client that reaches Fabio or an agent.
+          - V(none) serves requests without an identity, for every tenant.
+        type: str
+        choices: [none, signed, gateway]
+        default: "{{ 'signed' if __agent_consumers else 'none' }}"
+      agent_log_driver:
+        description: Docker logging driver for the agents' output, which includes the audit log. If empty, the Docker daemon's default driver is used.
+        type: str
+        default: journald
+      agent_log_options:
+        description: Options of O(agent_log_driver).
+        type: dict
+        default: "{{ {'tag': 'sutazai-agent'} if agent_log_driver == 'journald' else {} }}"
+      agent_max_body_bytes:
+        description: Maximum size of a request body or gRPC message, in bytes. HAProxy has its own limit; see C(docs/limits.md).
+        type: int
+        default: 1048576
+      agent_max_json_values:
+        description: Maximum number of JSON values in a request body.
+        type: int
+        default: 50000
+      agent_max_json_depth:
+        description: Maximum nesting depth of a request body, from 5 to 256.
+        type: int
+        default: 64
+      agent_max_string_characters:
+        description: Maximum length of each string in a request body, such as a prompt.
+        type: int
+        default: 1000000
+      agent_max_messages:
+        description: Maximum number of messages in a chat request.
+        type: int
+        default: 2048
+      agent_max_message_parts:
+        description: Maximum number of text parts in one chat message.
+        type: int
+        default: 256
+      agent_max_stop_sequences:
+        description: Maximum number of stop sequences in a chat request.
+        type: int
+        default: 16
+      agent_max_embedding_inputs:
+        description: Maximum number of texts in an embedding request.
+        type: int
+        default: 2048
+      agent_max_passages:
+        description: Maximum number of passages that one request stores, up to 200.
+        type: int
+        default: 200
+      agent_max_search_results:
+        description: Maximum value of C(limit) in a memory search and of C(recall) in a task, from 5 to 50.
+        type: int
+        default: 50
+      agent_max_history_page_tasks:
+        description: Maximum number of tasks in a page of the history.
+        type: int
+        default: 1000
+      agent_max_history_page_bytes:
+        description: Maximum uncompressed size of a page of the history, in bytes. A page has at least one task.
+        type: int
+        default: 4194304
+      agent_limits_unfinished_per_tenant:
+        description: Maximum number of one tenant's unfinished chat and embedding requests, over all agents. More get 429. V(0) means no limit.
+        type: int
+        default: 256
       agent_rabbitmq_nodes:
         description: RabbitMQ nodes, as C(address:port).
         type: list
         elements: str
         default: "{{ groups['rabbitmq'] | default([]) | map('extract', hostvars, 'platform_address') | map('regex_replace', '$', ':5671') | list }}"
       agent_rabbitmq_user:
-        description: RabbitMQ user name.
+        description: >-
+          RabbitMQ user name. If the inventory sets another name than V(application), the role C(rabbitmq) creates a user that may only publish tasks,
+          unless C(rabbitmq_users) lists the name.
         type: str
         default: application
       agent_rabbitmq_vhost:
@@ -239,7 +314,9 @@ argument_specs:
         type: str
         default: "{{ hostvars[__agent_redis_host].redis_sentinel_master_name | default('redis') }}"
       agent_redis_user:
-        description: Redis user name.
+        description: >-
+          Redis user name. If the inventory sets another name than V(application), the role C(redis) creates a user that cannot write results, unless
+          C(redis_users) lists the name.
         type: str
         default: application
       agent_redis_password:

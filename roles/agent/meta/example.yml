@@ -1,5 +1,6 @@
 ---
 # Apply the role swarm first. The inventory has the groups rabbitmq and redis, and sets platform_address for each host.
+# The inventory also sets agent_rabbitmq_user, agent_redis_user and their passwords, so that the roles rabbitmq and redis create these users.
 - name: Run ten agents in the Swarm
   hosts: swarm_managers:agents
   become: true
@@ -8,7 +9,5 @@
     agent_replicas: 10
     agent_image_source: registry
     agent_registry_password: "{{ vault_registry_password }}"
-    agent_rabbitmq_password: "{{ vault_rabbitmq_application_password }}"
-    agent_redis_password: "{{ vault_redis_application_password }}"
   roles:
     - sutazai.platform.agent

@@ -25,6 +25,7 @@
       agent_max_replicas_per_node: "{{ __agent_live.settings.max_replicas_per_node }}"
       agent_limit_cpus: "{{ __agent_live.settings.limits.cpus }}"
       agent_limit_memory_bytes: "{{ __agent_live.settings.limits.memory_bytes }}"
+      agent_limit_processes: "{{ __agent_live.settings.process_limit }}"
       agent_reservation_cpus: "{{ __agent_live.settings.reservations.cpus }}"
       agent_reservation_memory_bytes: "{{ __agent_live.settings.reservations.memory_bytes }}"
       agent_update_parallelism: "{{ __update.parallelism }}"

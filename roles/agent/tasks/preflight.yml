@@ -26,6 +26,14 @@
       otherwise: agent_rabbitmq_password must be set when agent_execution is queue. Set it to the password of the RabbitMQ user {{ agent_rabbitmq_user }}.
     - holds: "{{ not __agent_queue or agent_redis_password | length > 0 }}"
       otherwise: agent_redis_password must be set when agent_execution is queue. Set it to the password of the Redis user {{ agent_redis_user }}.
+    - holds: "{{ not __agent_signed or groups['load_balancers'] | default([]) | length > 0 or platform_identity_keys is defined }}"
+      otherwise: >-
+        agent_identity_mode is signed, but the group load_balancers is empty, so the agents would reject every request. If your own load balancers sign
+        requests, set platform_identity_keys. Otherwise, set agent_identity_mode to gateway (docs/gateway.md#your-own-load-balancers).
+    - holds: "{{ agent_limit_processes | int == 0 or agent_limit_processes | int >= 64 }}"
+      otherwise: agent_limit_processes is {{ agent_limit_processes }}, but each thread of an agent counts. Set it to at least 64, or to 0 for no limit.
+    - holds: "{{ __agent_limit_errors | length == 0 }}"
+      otherwise: "{{ __agent_limit_errors | join(' ') }}"
     - holds: "{{ agent_stop_grace_seconds | float > agent_lame_duck_seconds | float + agent_drain_seconds | float }}"
       otherwise: >-
         agent_stop_grace_seconds ({{ agent_stop_grace_seconds }}) must exceed the sum of agent_lame_duck_seconds ({{ agent_lame_duck_seconds }}) and

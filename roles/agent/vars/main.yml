@@ -41,6 +41,7 @@ __agent_container_labels:
 __agent_environment: >-
   {{ __agent_common_environment | combine(__agent_queue_environment if __agent_queue else {},
                                           __agent_sentinel_environment if __agent_queue and agent_redis_sentinels else {},
+                                          __agent_identity_environment if __agent_signed else {},
                                           __agent_history_environment if __agent_history else {},
                                           __agent_tracing_environment if agent_tracing_urls else {},
                                           __agent_tracing_login if agent_tracing_urls and agent_tracing_password else {}, agent_environment) }}
@@ -48,6 +49,58 @@ __agent_common_environment:
   SUTAZAI_AGENT_EXECUTION: "{{ agent_execution }}"
   SUTAZAI_AGENT_LAME_DUCK_SECONDS: "{{ agent_lame_duck_seconds | string }}"
   SUTAZAI_AGENT_DRAIN_SECONDS: "{{ agent_drain_seconds | string }}"
+  SUTAZAI_AGENT_MAX_BODY_BYTES: "{{ agent_max_body_bytes | string }}"
+  SUTAZAI_AGENT_MAX_JSON_VALUES: "{{ agent_max_json_values | string }}"
+  SUTAZAI_AGENT_MAX_JSON_DEPTH: "{{ agent_max_json_depth | string }}"
+  SUTAZAI_AGENT_MAX_STRING_CHARACTERS: "{{ agent_max_string_characters | string }}"
+  SUTAZAI_AGENT_MAX_MESSAGES: "{{ agent_max_messages | string }}"
+  SUTAZAI_AGENT_MAX_MESSAGE_PARTS: "{{ agent_max_message_parts | string }}"
+  SUTAZAI_AGENT_MAX_STOP_SEQUENCES: "{{ agent_max_stop_sequences | string }}"
+  SUTAZAI_AGENT_MAX_EMBEDDING_INPUTS: "{{ agent_max_embedding_inputs | string }}"
+  SUTAZAI_AGENT_MAX_PASSAGES: "{{ agent_max_passages | string }}"
+  SUTAZAI_AGENT_MAX_SEARCH_RESULTS: "{{ agent_max_search_results | string }}"
+  SUTAZAI_AGENT_MAX_HISTORY_PAGE_TASKS: "{{ agent_max_history_page_tasks | string }}"
+  SUTAZAI_AGENT_MAX_HISTORY_PAGE_BYTES: "{{ agent_max_history_page_bytes | string }}"
+  SUTAZAI_ADMISSION_UNFINISHED_PER_TENANT: "{{ agent_limits_unfinished_per_tenant | string }}"
+  SUTAZAI_IDENTITY_MODE: "{{ agent_identity_mode }}"
+# The lowest and, if there is one, the highest value with which an agent starts.
+__agent_limit_ranges:
+  agent_max_body_bytes: [1]
+  agent_max_json_values: [1]
+  agent_max_json_depth: [5, 256]
+  agent_max_string_characters: [1]
+  agent_max_messages: [1]
+  agent_max_message_parts: [1]
+  agent_max_stop_sequences: [1]
+  agent_max_embedding_inputs: [1]
+  agent_max_passages: [1, 200]
+  agent_max_search_results: [5, 50]
+  agent_max_history_page_tasks: [1]
+  agent_max_history_page_bytes: [1]
+  agent_limits_unfinished_per_tenant: [0]
+__agent_limit_errors: >-
+  {%- set errors = [] -%}
+  {%- for name, bounds in __agent_limit_ranges.items() -%}
+  {%- set value = lookup('ansible.builtin.vars', name) -%}
+  {%- if not bounds[0] <= value | int <= bounds[1] | default(value | int) -%}
+  {%- set _ = errors.append(name ~ ' is ' ~ value ~ '. Set it to at least ' ~ bounds | join(' and at most ') ~ '.') -%}
+  {%- endif -%}
+  {%- endfor -%}
+  {{ errors }}
+__agent_signed: "{{ agent_identity_mode == 'signed' }}"
+__agent_gateway: "{{ groups['gateways'] | default([]) | first | default('') }}"
+__agent_consumers: >-
+  {{ __agent_gateway != ''
+     and lookup('sutazai.platform.host_variable', 'gateway_routes', host=__agent_gateway, default={}).consumers | default([], true) | length > 0 }}
+__agent_identity_environment:
+  SUTAZAI_IDENTITY_KEYS_FILE: /run/secrets/identity.keys
+__agent_identity_secrets:
+  - name: identity
+    content: "{{ query('sutazai.platform.identity_keys') | join(__agent_newline) }}"
+    target: identity.keys
+    uid: "{{ __agent_user_id }}"
+    mode: "0400"
+__agent_newline: "\n"
 # Addresses, so that the connections don't depend on DNS. The certificates include the addresses.
 __agent_queue_environment:
   SUTAZAI_RABBITMQ_NODES: "{{ agent_rabbitmq_nodes | join(',') }}"
@@ -80,7 +133,7 @@ __agent_collectors: >-
   {{ groups['tracing'] | default([]) | map('extract', hostvars, 'platform_address') | map('regex_replace', '^(.*)$', 'https://\1:4318') | list }}
 __agent_secrets: >-
   {{ (__agent_queue_secrets if __agent_queue else []) + (__agent_history_secrets if __agent_history else [])
-     + (__agent_tracing_secrets if agent_tracing_urls and agent_tracing_password else []) }}
+     + (__agent_tracing_secrets if agent_tracing_urls and agent_tracing_password else []) + (__agent_identity_secrets if __agent_signed else []) }}
 __agent_history_secrets:
   - {name: history, content: "{{ agent_history_password }}", target: history.password, uid: "{{ __agent_user_id }}", mode: "0400"}
 __agent_tracing_secrets:
@@ -119,6 +172,10 @@ __agent_description:
   environment: "{{ __agent_environment }}"
   read_only: true
   drop_capabilities: [ALL]
+  no_new_privileges: true
+  process_limit: "{{ agent_limit_processes | int }}"
+  log_driver: "{{ agent_log_driver }}"
+  log_options: "{{ agent_log_options }}"
   init: true
   tmpfs: [/tmp]
   stop_grace_seconds: "{{ agent_stop_grace_seconds | float }}"

@@ -91,7 +91,13 @@ def test_consul_gets_the_seeds_name_and_tags():
     labels = Role("agent", INVENTORY).value("__agent_container_labels")
     assert (labels["sutazai.service"], labels["sutazai.grpc.service"]) == ("ai-agent", "ai-agent-grpc")
     paths = ("tasks", "agents", "chat/", "embeddings", "models", "memory/", "openapi.json", "history")
-    assert labels["sutazai.tags"].split(",") == ["ai", "inference", "v1", *(f"urlprefix-/v1/{path}" for path in paths)]
+    assert labels["sutazai.tags"].split(",") == [
+        "ai",
+        "inference",
+        "v1",
+        *(f"urlprefix-/v1/{path}" for path in (*paths, "erasures")),
+        "urlprefix-/v1",
+    ]
 
 
 def test_no_place_stays_empty_for_good():
@@ -110,7 +116,7 @@ def test_agents_read_the_history_where_there_is_one():
     assert [secret["name"] for secret in with_history.value("__agent_secrets")] == ["rabbitmq", "redis", "history"]
     for without in ({"agent_history_password": ""}, {"agent_execution": "local"}, {"groups": INVENTORY["groups"]}):
         role = Role("agent", {**INVENTORY, **kept, **without})
-        assert not any("HISTORY" in name for name in role.value("__agent_environment"))
+        assert not any(name.startswith("SUTAZAI_HISTORY_") for name in role.value("__agent_environment"))
         assert "history" not in [secret["name"] for secret in role.value("__agent_secrets")]
 
 

@@ -229,3 +229,18 @@ def test_settings_are_what_the_specification_was_made_from_whatever_the_engine_l
         assert found["reservations"] == {"cpus": 0, "memory_bytes": 0}
         for part in ("restart_policy", "update", "rollback"):
             assert found[part] == {name: GIVEN[part][name] for name in found[part]}
+
+
+@pytest.mark.parametrize(
+    ("more", "path"),
+    [
+        ({"no_new_privileges": True}, "TaskTemplate.ContainerSpec.Privileges"),
+        ({"process_limit": 512}, "TaskTemplate.Resources.Limits.Pids"),
+        ({"log_driver": "journald", "log_options": {"tag": "agent"}}, "TaskTemplate.LogDriver"),
+    ],
+)
+def test_a_container_setting_is_added_once_and_can_be_removed(more, path):
+    added = model.changes(spec(**more), told(spec()))
+    assert added and all(each.startswith(path) for each in added)
+    assert model.changes(spec(**more), told(spec(**more))) == []
+    assert model.changes(spec(), told(spec(**more))) == [path]
