@@ -22,11 +22,12 @@ from pydantic import ValidationError
 
 from sutazai_runtime.agent import audit
 from sutazai_runtime.agent.access import Access
+from sutazai_runtime.agent.admission import AdmissionSettings, LimitedQueueService
 from sutazai_runtime.agent.http import Health, create_http
 from sutazai_runtime.agent.identity import IdentitySettings, Verifier
 from sutazai_runtime.agent.protocol import LimitedProtocol
 from sutazai_runtime.agent.rpc import Rpc
-from sutazai_runtime.agent.service import LocalService, QueueService, Service
+from sutazai_runtime.agent.service import LocalService, Service
 from sutazai_runtime.agent.settings import AgentSettings
 from sutazai_runtime.clients.broker.app import create_app
 from sutazai_runtime.clients.history.reader import History
@@ -96,8 +97,12 @@ def service_of(settings: AgentSettings, given: argparse.Namespace) -> tuple[Serv
         app = create_app(tasks, BrokerSettings.load())
         # The agent looks for answers again and again, and who asks for one is better told that there is none now.
         impatient = redis.model_copy(update={"retries": min(redis.retries, 2)})
-        service = QueueService(
-            app, lambda: State(connect(impatient)), settings.poll_seconds, tasks.publish_timeout_seconds
+        service = LimitedQueueService(
+            app,
+            lambda: State(connect(impatient)),
+            settings.poll_seconds,
+            tasks.publish_timeout_seconds,
+            AdmissionSettings.load().unfinished_per_tenant,
         )
         return service, "workers"
     named = {"backend": given.backend, "service_seconds": given.service_seconds}
