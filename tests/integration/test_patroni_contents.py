@@ -92,10 +92,18 @@ def test_workers_and_agents_get_what_the_history_needs(server, tmp_path):
     insert = "INSERT INTO agent_data (task_id, tenant_id) VALUES (gen_random_uuid(), 42) ON CONFLICT (task_id, tenant_id) DO NOTHING"
     with connect({**server.login(), "login_db": "application", "login_user": "history"}) as connection:
         connection.execute(insert)
-        with pytest.raises(psycopg.errors.InsufficientPrivilege):
-            connection.execute("SELECT data FROM agent_data")
+        connection.execute(
+            "INSERT INTO agent_data_overflow (id, task_id, tenant_id) "
+            "VALUES (nextval(pg_get_serial_sequence('agent_data', 'id')), gen_random_uuid(), 2147483647) "
+            "ON CONFLICT (task_id, tenant_id) DO NOTHING"
+        )
+        for table in ("agent_data", "agent_data_overflow"):
+            connection.execute(f"DELETE FROM {table} WHERE data ->> 'agent_id' = 'erased'")
+            with pytest.raises(psycopg.errors.InsufficientPrivilege):
+                connection.execute(f"UPDATE {table} SET data = NULL")
     with connect({**server.login(), "login_db": "application", "login_user": "history_reader"}) as connection:
         assert connection.execute("DELETE FROM agent_data RETURNING tenant_id").fetchall() == [(42,)]
+        assert connection.execute("DELETE FROM agent_data_overflow RETURNING id").fetchall() == [(2,)]
         with pytest.raises(psycopg.errors.InsufficientPrivilege):
             connection.execute(insert)
     assert "changed=0" in keep(server, tmp_path, *given, **tables)

@@ -30,7 +30,10 @@ def wanted() -> dict:
         {"user": USERS[1], "privilege": "SELECT"},
         {"user": USERS[1], "privilege": "DELETE"},
     ]
-    return {"table": "agent_data", "columns": options["columns"], "indexes": options["indexes"], "privileges": rights}
+    indexes = [
+        {**index, "name": index["name"].replace("{{ item.table }}", "agent_data")} for index in options["indexes"]
+    ]
+    return {"table": "agent_data", "columns": options["columns"], "indexes": indexes, "privileges": rights}
 
 
 def test_a_table_with_rows_gets_what_the_history_needs():

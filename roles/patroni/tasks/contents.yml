@@ -67,7 +67,7 @@
         default_partition: "{{ item.default_partition | default(omit) }}"
         convert: "{{ item.convert | default(omit) }}"
         convert_drop_old: "{{ item.convert_drop_old | default(omit) }}"
-      loop: "{{ patroni_partitioned_tables }}"
+      loop: "{{ patroni_partitioned_tables + __patroni_history_overflow }}"
       loop_control:
         label: "{{ item.table }} in {{ item.database }}"
       when: not (ansible_check_mode and __patroni_databases_made is changed)
@@ -79,10 +79,10 @@
         table: "{{ item.table }}"
         columns: [{name: task_id, type: uuid}]
         indexes:
-          - {name: agent_data_task, columns: [task_id, tenant_id], unique: true}
-          - {name: agent_data_agent, columns: [tenant_id, agent_id, id]}
+          - {name: "{{ item.table }}_task", columns: [task_id, tenant_id], unique: true}
+          - {name: "{{ item.table }}_agent", columns: [tenant_id, agent_id, id]}
         privileges: "{{ __patroni_history_rights }}"
-      loop: "{{ __patroni_history_tables }}"
+      loop: "{{ __patroni_history_tables + __patroni_history_overflow }}"
       loop_control:
         label: "{{ item.table }} in {{ item.database }}"
       when: not (ansible_check_mode and __patroni_databases_made is changed)

@@ -115,6 +115,8 @@ __patroni_parameters_base:
   log_temp_files: 10MB
   log_autovacuum_min_duration: 10s
   log_min_duration_statement: 2s
+  # Otherwise a slow statement is logged with its parameters, which include prompts.
+  log_parameter_max_length: 0
   log_line_prefix: "[%p] %q%u@%d %a "
   log_timezone: Etc/UTC
   timezone: Etc/UTC
@@ -168,7 +170,7 @@ __patroni_accounts:
 __patroni_history:
   - name: "{{ groups['agents'] | default([]) | map('extract', hostvars, 'celery_history_user') | select('defined') | first | default('history') }}"
     password: "{{ groups['agents'] | default([]) | map('extract', hostvars, 'celery_history_password') | select('defined') | first | default('') }}"
-    rights: [{privilege: INSERT}, {privilege: SELECT, columns: [task_id, tenant_id]}]
+    rights: [{privilege: INSERT}, {privilege: SELECT}, {privilege: DELETE}]  # workers also run erasures
   - name: >-
       {{ groups['swarm_managers'] | default([]) | map('extract', hostvars, 'agent_history_user') | select('defined') | first | default('history_reader') }}
     password: >-
@@ -185,6 +187,24 @@ __patroni_history_rights: >-
   {{ rights }}
 # The tables that it is in: one.
 __patroni_history_tables: "{{ patroni_partitioned_tables | selectattr('table', 'equalto', 'agent_data') | list if __patroni_history_rights else [] }}"
+# For the rows of tenants without a partition. As a default partition of agent_data, it would let a client's tenant ID block new partitions.
+__patroni_history_overflow: "{{ __patroni_history_tables | map('combine', __patroni_history_overflow_shape) | list }}"
+__patroni_history_overflow_shape:
+  table: agent_data_overflow
+  columns:
+    - {name: id, type: bigint}
+    - {name: agent_id, type: uuid}
+    - {name: tenant_id, type: int}
+    - {name: data, type: jsonb}
+    - {name: created_at, type: timestamp}
+  primary_key: [tenant_id, id]
+  key: tenant_id
+  partitions: []
+  rule: null
+  gaps: allow
+  default_partition: {state: present}
+  convert: false
+  convert_drop_old: false
 
 __patroni_databases_absent: "{{ patroni_databases | selectattr('state', 'defined') | selectattr('state', 'equalto', 'absent') | list }}"
 __patroni_users_absent: "{{ patroni_users | selectattr('state', 'defined') | selectattr('state', 'equalto', 'absent') | list }}"

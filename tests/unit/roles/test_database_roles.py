@@ -226,7 +226,8 @@ def test_who_writes_and_who_reads_the_history_has_the_least_rights():
     assert users == {"history": "of-workers", "history_reader": "of-agents"}
     assert patroni.value("__patroni_history_rights") == [
         {"user": "history", "privilege": "INSERT"},
-        {"user": "history", "privilege": "SELECT", "columns": ["task_id", "tenant_id"]},
+        {"user": "history", "privilege": "SELECT"},
+        {"user": "history", "privilege": "DELETE"},
         {"user": "history_reader", "privilege": "SELECT"},
         {"user": "history_reader", "privilege": "DELETE"},
     ]
