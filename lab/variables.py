@@ -48,6 +48,8 @@ SECRETS = {
     "patroni_application_password": _password,
     "pgbouncer_auth_password": _password,
     "pgbackrest_cipher_passphrase": _password,
+    "agent_rabbitmq_password": _password,
+    "agent_redis_password": _password,
     "celery_rabbitmq_password": _password,
     "autoscaler_rabbitmq_password": _password,
     "flower_rabbitmq_password": _password,
@@ -69,6 +71,7 @@ ROTATED = {
     "rabbitmq": {
         "rabbitmq_admin_password": "",
         "rabbitmq_application_password": "",
+        "agent_rabbitmq_password": "",
         "celery_rabbitmq_password": "",
         "autoscaler_rabbitmq_password": "",
         "flower_rabbitmq_password": "",
@@ -77,6 +80,7 @@ ROTATED = {
         "redis_admin_password": "redis_previous_admin_password",
         "redis_replication_password": "redis_previous_replication_password",
         "redis_application_password": "redis_previous_application_password",
+        "agent_redis_password": "redis_previous_agent_password",
         "redis_sentinel_password": "redis_previous_sentinel_password",
     },
     "postgresql": {

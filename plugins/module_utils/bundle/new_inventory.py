@@ -15,7 +15,7 @@ from .topology import Topology, hosts_file
 #: The example's platform_name, wherever it stands.
 EXAMPLE_NAME = re.compile(r"\bproduction\b")
 NAME = re.compile(r"[a-z][a-z0-9-]{0,30}")
-PLACEHOLDER = re.compile(r"^(?P<name>\w+): (?P<value>change-me\S*)$", re.MULTILINE)
+PLACEHOLDER = re.compile(r"^(?P<before>\w+: \[?)(?P<value>change-me[\w-]*)", re.MULTILINE)
 LENGTH = 40
 MAIN = "group_vars/all/main.yml"
 
@@ -33,7 +33,7 @@ KINDS: dict[str, Callable[[], str]] = {
 
 def with_secrets(example: str) -> str:
     """The example of a vault with another value in each place."""
-    return PLACEHOLDER.sub(lambda found: f"{found['name']}: {KINDS.get(found['value'], password)()}", example)
+    return PLACEHOLDER.sub(lambda found: f"{found['before']}{KINDS.get(found['value'], password)()}", example)
 
 
 def named(example: str, name: str) -> str:

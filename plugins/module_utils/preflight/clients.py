@@ -152,4 +152,25 @@ def broker_permissions(inventory: Inventory) -> list[Problem]:
     return problems
 
 
-RULES = (inference_url, passwords, broker_permissions)
+def erasure_permission(inventory: Inventory) -> list[Problem]:
+    """A warning, because everything except erasure works without this permission."""
+    workers = [host for host in inventory.hosts.values() if "celery" in host.roles]
+    return [
+        Problem(
+            f"The RabbitMQ user {user['name']} lacks the read permission for {queue}, so no erasure can complete.",
+            broker.where("rabbitmq_users"),
+            "Extend the user's `read` pattern, or remove the user from rabbitmq_users. The role then sets the "
+            "required permissions.",
+            warning=True,
+        )
+        for broker in inventory.members("rabbitmq")[:1]
+        if workers and (queue := broker.get("rabbitmq_dead_letters"))
+        for user in _entries(broker.get("rabbitmq_users"))
+        if user.get("name") == workers[0].get("celery_rabbitmq_user")
+        for granted in _entries(user.get("permissions"))
+        if granted.get("vhost") == workers[0].get("celery_rabbitmq_vhost")
+        and not _permits(granted.get("read", ".*"), str(queue))
+    ]
+
+
+RULES = (inference_url, passwords, broker_permissions, erasure_permission)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from ..common.problems import Problem, merged
 from . import (
+    access,
     accounts,
     artifacts,
     availability,
@@ -36,6 +37,7 @@ RULES = (
     *typed.RULES,
     *pairs.RULES,
     *accounts.RULES,
+    *access.RULES,
     *artifacts.RULES,
     *clients.RULES,
     *inference.RULES,

@@ -28,6 +28,7 @@ PLATFORM_VARIABLES = (
     "platform_download_proxy",
     "platform_download_no_proxy",
     "platform_api_key_file",
+    "platform_identity_keys",
     "platform_high_availability",
     "platform_shared_hosts",
     "platform_smoke_test",

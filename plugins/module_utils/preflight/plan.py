@@ -30,7 +30,8 @@ def port_claims(inventory: Inventory, host: Host) -> list[tuple[int, str, int | 
         for role in host.roles
         if role in roles
         for entry in roles[role].ports
-        if (not entry.group or entry.group in host.groups)
+        if entry.held_by
+        and (not entry.group or entry.group in host.groups)
         and all(host.get(name) == value for name, value in entry.where.items())
         for wanted in entry.ports
         if (port := _port(host, wanted)) and port not in accepted

@@ -48,11 +48,12 @@ EXISTING_SECRETS = {
     '"{{ victoriametrics_password }}". Otherwise, use "{{ prometheus_password }}".',
     "agent_registry_password": "Set it to the password of the registry. For the platform's own registry, use "
     '"{{ registry_password }}".',
+    "celery_redis_password": 'Set it to the password of celery_redis_user, by default "{{ redis_application_password }}".',
     **{
-        f"{role}_redis_password": f'Set it to the password of {role}_redis_user, by default "{{{{ redis_application_password }}}}".'
-        for role in ("agent", "celery")
+        f"agent_{server}_password": f"{MAKE_ONE} If agent_{server}_user is application, use "
+        f'"{{{{ {server}_application_password }}}}" instead.'
+        for server in ("rabbitmq", "redis")
     },
-    "agent_rabbitmq_password": 'Set it to the password of agent_rabbitmq_user, by default "{{ rabbitmq_application_password }}".',
 }
 
 #: Secrets that a role can't do without, for specs that leave the choice to their defaults.
@@ -233,7 +234,9 @@ def _make_one(name: str) -> str:
 def _secrets(inventory: Inventory, host: Host):
     """Every secret of a host as (variable, path below it, value); lists of users are searched for their passwords."""
     for name, value in host.values.items():
-        if isinstance(value, (dict, list)):
+        if name == "platform_identity_keys" and isinstance(value, list):
+            yield from ((name, "", str(key)) for key in value)
+        elif isinstance(value, (dict, list)):
             for path, inner in _inner_secrets(value):
                 yield name, path, inner
         elif is_secret(inventory, name) and isinstance(value, (str, int)) and not isinstance(value, bool):
@@ -553,7 +556,7 @@ def _about_callers(inventory: Inventory, consumers: Any) -> tuple[str, str] | No
             "gateway_routes has consumers, but the group load_balancers is empty. The gateways check the SHA-256 "
             "digest of each API key, and a load balancer must compute that digest.",
             "Add two hosts to the group load_balancers. Alternatively, configure your own load balancer to send the "
-            "digest in the header X-Key-Digest, as lower-case hexadecimal.",
+            "digest in the header X-Key-Digest, as lower-case hexadecimal (docs/gateway.md#your-own-load-balancers).",
         )
     return None
 

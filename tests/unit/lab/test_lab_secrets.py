@@ -20,7 +20,8 @@ def test_new_ones_keep_the_old_ones_as_previous():
     after = variables.renewed_secrets(before, "redis")
     assert after["redis_previous_admin_password"] == before["redis_admin_password"]
     assert after["redis_admin_password"] not in before.values()
-    others = [name for name in before if not name.startswith("redis_")]
+    assert after["redis_previous_agent_password"] == before["agent_redis_password"] != after["agent_redis_password"]
+    others = [name for name in before if not name.startswith(("redis_", "agent_redis_"))]
     assert [after[name] for name in others] == [before[name] for name in others]
 
 

@@ -34,8 +34,8 @@ def inventory(tmp_path: pathlib.Path) -> pathlib.Path:
 def test_every_secret_is_another_one():
     first, second = (yaml.safe_load(new_inventory.with_secrets(SECRETS)) for _ in range(2))
     assert set(first) == set(second) == set(yaml.safe_load(SECRETS))
-    assert len({*first.values(), *second.values()}) == 2 * len(first)
-    assert not [value for value in first.values() if "change-me" in value]
+    assert len({*map(str, first.values()), *map(str, second.values())}) == 2 * len(first)
+    assert not [value for value in first.values() if "change-me" in str(value)]
 
 
 def test_it_has_the_platforms_name():

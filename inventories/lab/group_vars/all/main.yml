@@ -16,6 +16,10 @@ platform_address: "{{ ansible_host }}"
 platform_state_directory: "{{ lab_directory }}/state"
 platform_failover_tests_allowed: true
 
+firewall_enabled: true
+# This machine, and the hosts on which the tests run their clients.
+firewall_trusted_sources: ["{{ platform_subnet | regex_replace('[0-9]+/[0-9]+$', '1') }}", clients]
+
 # Raft's timeouts are 1 s times this. Two cores for all hosts: at 1 a busy moment looks like a dead leader.
 consul_raft_multiplier: 3
 
@@ -45,8 +49,8 @@ agent_limit_cpus: 1
 agent_limit_memory_bytes: 536870912
 agent_reservation_cpus: 0.1
 agent_reservation_memory_bytes: 134217728
-agent_rabbitmq_password: "{{ rabbitmq_application_password }}"
-agent_redis_password: "{{ redis_application_password }}"
+agent_rabbitmq_user: agent
+agent_redis_user: agent
 kong_traces_password: "{{ otel_collector_password }}"
 agent_tracing_password: "{{ otel_collector_password }}"
 celery_tracing_password: "{{ otel_collector_password }}"

@@ -11,6 +11,10 @@ platform_subnet: 10.30.0.0/24
 platform_state_directory: "{{ lookup('env', 'HOME') }}/.local/share/sutazai/staging"
 platform_failover_tests_allowed: true
 
+firewall_enabled: true
+firewall_operators: []
+firewall_data_clients: []
+
 # Shared, small virtual machines.
 consul_raft_multiplier: 3
 preflight_memory_needs_mb: {patroni: 384, rabbitmq: 384, redis: 192}

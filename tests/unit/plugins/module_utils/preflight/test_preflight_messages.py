@@ -76,6 +76,7 @@ def sound() -> Files:
         "platform_datacenter": "test",
         "platform_subnet": "10.20.0.0/24",
         "platform_state_directory": "/srv/state",
+        "firewall_enabled": True,
         "platform_consul_management_token": "0f6d0c1c-52b5-4d6e-9f0a-6f3f2f3b8a11",
         "consul_gossip_key": "q83vEjRWeJCrze8SNFZ4kKvN7xI0VniQq83vEjRWeJA=",
         **{name: f"{number:02d}k7Qm2XvT9pLzR4bWc8Nf5HsYd3" for number, name in enumerate(SECRET_NAMES)},
