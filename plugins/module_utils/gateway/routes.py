@@ -90,6 +90,7 @@ def examine(table: Any, where: str = VARIABLE) -> tuple[Table, list[Problem]]:
     upstreams = {each.name: each for each in reader.several(entry, "upstreams", where, reader.upstream)}
     services = {each.name: each for each in reader.several(entry, "services", where, reader.service)}
     routes = tuple(reader.several(entry, "routes", where, reader.route))
+    reader.reject_empty(entry, "consumers", where, "disable authentication")
     consumers = tuple(reader.several(entry, "consumers", where, reader.consumer))
     found = Table(upstreams, services, routes, consumers)
     reader.problems += [
@@ -420,6 +421,8 @@ class Reader:
     def route(self, value: Any, where: str) -> Route | None:
         entry = self.mapping(value, where, "route", required=("name", "service"))
         name = self.name(entry, where)
+        for key, meaning in (("path", "every path"), ("hosts", "any host"), ("methods", "any method")):
+            self.reject_empty(entry, key, where, f"match {meaning}")
         exact = self.choice(entry, "path_match", where, ("prefix", "exact")) == "exact"
         path = self.path(entry, where)
         if not exact and path != "/" and path.endswith("/"):
@@ -457,6 +460,15 @@ class Reader:
     def consumer(self, value: Any, where: str) -> Consumer | None:
         entry = self.mapping(value, where, "consumer", required=("name", "keys"))
         name, digests = self.name(entry, where), []
+        self.reject_empty(entry, "tenants", where, "allow all tenants")
+        self.reject_empty(entry, "routes", where, "allow all routes")
+        self.reject_empty(entry, "requests_per_minute", where, "allow any number of requests")
+        if "issuer" in entry and entry.get("keys") == []:
+            self.say(
+                f"The consumer {name} has an issuer but no key.",
+                f"{where}.keys",
+                "Add a key, because a valid JWT is treated as the first key. Generate one with openssl rand -hex 32.",
+            )
         for number, each in enumerate(self.sequence(entry, "keys", where)):
             key = str(each)
             if len(key) < SHORTEST_KEY or not KEY.fullmatch(key):
@@ -472,7 +484,7 @@ class Reader:
             digests.append(hashlib.sha256(key.encode()).hexdigest())
         routes = tuple(str(route) for route in self.sequence(entry, "routes", where))
         limit = self.whole(entry, "requests_per_minute", where, 0, 1, 10**9)
-        tokens = self.issuer(entry, where) if entry.get("issuer") is not None else ()
+        tokens = self.issuer(entry, where) if "issuer" in entry else ()
         return Consumer(name, tuple(digests), self.tenants(entry, where), routes, limit, tokens) if name else None
 
     def issuer(self, consumer: dict, where: str) -> tuple[str, str] | tuple[()]:
@@ -607,6 +619,11 @@ class Reader:
             if value.get(key) in (None, ""):
                 self.say(f"{key} is missing.", where, f"Set {key}.")
         return value
+
+    def reject_empty(self, entry: dict, key: str, where: str, meaning: str) -> None:
+        """For keys whose absence means "everything". A template that yields nothing must not have that effect."""
+        if key in entry and entry[key] in (None, "", [], ()):
+            self.say(f"{key} is empty.", f"{where}.{key}", f"Set a value. To {meaning}, remove the key {key}.")
 
     def sequence(self, entry: dict, key: str, where: str, default: Any = None) -> list:
         value = entry.get(key)

@@ -744,10 +744,37 @@ def test_a_token_has_one_owner():
 
 
 @pytest.mark.parametrize(
-    ("header", "consumers", "count"), [("X-API-Key", [PORTAL], 1), ("X-API-Key", [], 0), ("X-Team", [PORTAL], 0)]
+    ("header", "consumers", "count"), [("X-API-Key", [PORTAL], 1), ("X-API-Key", None, 0), ("X-Team", [PORTAL], 0)]
 )
 def test_nothing_is_counted_by_keys_that_gateways_do_not_get(header, consumers, count):
-    table = {**sound(), "consumers": consumers}
+    table = {**sound(), "consumers": consumers} if consumers else sound()
     table["routes"][0]["rate_limit"] = {"requests": 9, "by": "header", "header": header}
     assert [text for text in problems(table) if "but the load balancers remove that header" in text] == problems(table)
     assert len(problems(table)) == count
+
+
+@pytest.mark.parametrize("empty", [[], None, ""])
+@pytest.mark.parametrize(
+    "place",
+    [
+        "consumers",
+        "consumers.0.tenants",
+        "consumers.0.routes",
+        "consumers.0.requests_per_minute",
+        "routes.0.path",
+        "routes.0.hosts",
+        "routes.0.methods",
+    ],
+)
+def test_an_empty_value_never_means_everything(place, empty):
+    table = {**sound(), "consumers": [dict(BILLING)]}
+    above, _, key = place.rpartition(".")
+    (part(table, above) if above else table)[key] = empty
+    assert any(f"{key} is empty." in problem for problem in problems(table))
+
+
+def test_a_consumer_without_keys_has_no_access_and_cannot_have_an_issuer():
+    disabled = {**BILLING, "keys": []}
+    assert reader.read({**sound(), "consumers": [disabled]}).consumers[0].digests == ()
+    (found,) = problems({**sound(), "consumers": [{**disabled, "issuer": ISSUER}]})
+    assert "has an issuer but no key" in found
