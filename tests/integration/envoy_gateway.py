@@ -55,6 +55,10 @@ class Backend:
                     "x-consumer-custom-id",
                     "authorization",
                     "x-api-key",
+                    "x-sutazai-identity",
+                    "x_sutazai_identity",
+                    "x_consumer_custom_id",
+                    "connection",
                 )
                 seen = {"name": backend.name, "path": self.path, **{name: self.headers.get(name) for name in names}}
                 self.answer(backend.status if healthy else 503, json.dumps(seen).encode())

@@ -374,6 +374,7 @@ def test_headers_that_would_steer_the_gateway_or_pass_for_others_are_not_taken(g
     connection.request("GET", "/v1", headers={"x_under_score": "1"})
     assert json.loads(connection.getresponse().read())["x_under_score"] is None
     connection.close()
+    assert [gateway.request("GET", path)[0] for path in ("/v1/a%2Fb", "/v1/a%5cb", "/v1/a%20b")] == [400, 400, 200]
 
 
 def test_hosts_may_be_names(gateway, backends):

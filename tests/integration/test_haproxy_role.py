@@ -188,6 +188,7 @@ class Edge:
         (directory / "play.yml").write_text(PLAYBOOK)
         self.variables = {
             "ansible_python_interpreter": sys.executable,
+            "platform_state_directory": f"{directory}/state",
             "haproxy_address": "{{ platform_address }}",
             "haproxy_peers_port": free_ports(1, addresses=tuple(ADDRESSES[name] for name in BALANCERS))[0],
             "haproxy_gateways": ["gateway-1", "gateway-2"],
@@ -210,6 +211,7 @@ class Edge:
         of: dict[str, dict] | None = None,
         gateways: dict[str, object] | None = None,
         check: bool = False,
+        diff: bool = False,
         **variables: object,
     ):
         hosts = {
@@ -239,6 +241,7 @@ class Edge:
             f"--inventory={self.directory}/hosts.json",
             f"--extra-vars={json.dumps({'apply': tasks, **private})}",
             *(["--check"] if check else []),
+            *(["--diff"] if diff else []),
             f"{self.directory}/play.yml",
         )
 
@@ -349,11 +352,11 @@ def test_gateways_get_a_keys_digest_and_never_the_key(edge):
             ({"Authorization": "Bearer secret"}, secret),
             ({"Authorization": "BEARER secret", **forged}, secret),
             ({"X_API_Key": "secret"}, secret),
-            (forged, None),
         ):
             seen = balancer.request(**given)[2]
             assert seen["x-key-digest"] == wanted, given
             assert {seen[name] for name in ("authorization", "x-api-key", "x-consumer-custom-id")} == {None}
+        assert balancer.request(**forged)[0] == 401
 
         # A caller's limit is for all of its keys, and for nobody else.
         passed, minutes, (_, headers, problem) = until_refused(balancer, ("old", "new"))
@@ -712,7 +715,130 @@ def test_a_token_stands_for_its_callers_key(edge):
             token(signer).rpartition(".")[0] + ".",
             "not.a.token",
         ):
-            seen = balancer.request(Authorization=f"Bearer {bad}")[2]
-            assert seen["x-key-digest"] == hashlib.sha256(bad.encode()).hexdigest(), "nobody's key"
+            assert balancer.request(Authorization=f"Bearer {bad}")[0] == 401
     finally:
         succeeded(edge.role("configure"))
+
+
+def send(balancer: Balancer, path: str, *headers: tuple[str, str]) -> tuple[int, dict]:
+    """Unlike `Balancer.request`, keeps underscores and duplicate headers."""
+    connection = balancer.connect()
+    try:
+        connection.putrequest("GET", path)
+        for header in headers:
+            connection.putheader(*header)
+        connection.endheaders()
+        response = connection.getresponse()
+        return response.status, json.loads(response.read())
+    finally:
+        connection.close()
+
+
+AMBIGUOUS = "%2Fb %2fb %5Cb \\b %252Fb %25252fb %252e /../b /./b /.. /%2e%2E/b /.%2e /..;/b %0A %00 %7F %%32%46 %z %"
+
+
+@pytest.mark.parametrize("end", AMBIGUOUS.split())
+def test_an_ambiguous_path_is_rejected(edge, end):
+    status, problem = send(edge.balancers["lb-1"], f"/a{end}")
+    assert (status, problem["error"]["code"]) == (400, "invalid_path")
+
+
+@pytest.mark.parametrize("path", ["/a%20b/%C3%A4", "/.well-known/a..b%2Etxt", "/100%25", "/a;v=1", "/a?b=%2F..//%0A"])
+def test_an_ordinary_path_is_forwarded_unchanged(edge, path):
+    assert send(edge.balancers["lb-1"], path)[1]["path"] == path
+
+
+@pytest.mark.parametrize(
+    ("given", "forwarded"), [("X-Consumer-Custom-ID", None), ("X-Sutazai-Identity, Upgrade", "upgrade")]
+)
+def test_a_client_cannot_name_headers_in_connection(edge, given, forwarded):
+    seen = send(edge.balancers["lb-1"], "/x", ("Connection", given), ("Upgrade", "example"))[1]
+    assert (seen["connection"] or "").lower() == (forwarded or "")
+
+
+class TestWithConsumers:
+    KEY = ("X-API-Key", "of-billing")
+    ISSUER = ec.generate_private_key(ec.SECP256R1())
+
+    @pytest.fixture(scope="class")
+    @classmethod
+    def balancer(cls, edge):
+        issuer = {"name": "https://login.example.com", "audience": "sutazai", "public_keys": [public(cls.ISSUER)]}
+        consumers = [
+            {"name": "billing", "keys": ["of-billing"], "tenants": [42, "100-199"]},
+            {"name": "shop", "keys": ["of-shop"], "issuer": issuer},
+            {"name": "empty", "keys": ["of-empty"], "tenants": []},
+            {"name": "disabled", "keys": [], "requests_per_minute": 1},
+        ]
+        output = succeeded(edge.role("configure", gateways={"gateway_routes": {"consumers": consumers}}, diff=True))
+        edge.balancers["lb-2"].reload()
+        yield edge.balancers["lb-2"]
+        output += succeeded(edge.role("configure", diff=True))
+        edge.balancers["lb-2"].reload()
+        assert "hmac(" not in output and hashlib.sha256(b"of-shop").hexdigest() not in output
+
+    def identity(self, balancer: Balancer, seen: dict) -> list[str]:
+        key = (balancer.directory.parent / "state/identity.keys").read_text().strip()
+        text, _, signature = seen["x-sutazai-identity"].rpartition(" ")
+        assert signature == hmac.digest(key.encode(), text.encode(), "sha256").hex()
+        return text.split(" ")
+
+    def audit_line(self, balancer: Balancer, action: str) -> dict:
+        def found() -> list[dict]:
+            lines = (balancer.directory / "log").read_text().split("\n")[:-1]
+            return [each for line in lines if line.startswith("{") and (each := json.loads(line))["action"] == action]
+
+        balancer.until(found)
+        (line,) = found()
+        return line
+
+    def test_the_identity_is_signed_and_replaces_the_clients(self, balancer):
+        names = ("X-Sutazai-Identity", "x-sutazai-identity", "X_Sutazai_Identity", "X_Consumer_Custom_ID")
+        seen = send(balancer, "//a//b?c=1", self.KEY, *((name, "forged") for name in names))[1]
+        version, seconds, *fields = self.identity(balancer, seen)
+        assert (version, seconds.isdigit(), seen["path"]) == ("v1", True, "/a/b?c=1")
+        assert fields == [seen["x-edge-request-id"], "GET", "/a/b", "billing", "42,100-199", "-"]
+        assert "forged" not in json.dumps(seen)
+
+    def test_only_a_missing_list_of_tenants_means_all(self, balancer):
+        for key, tenants in (("of-shop", "*"), ("of-empty", "none")):
+            assert self.identity(balancer, send(balancer, "/x", ("X-API-Key", key))[1])[6] == tenants
+
+    @pytest.mark.parametrize(
+        ("subject", "recorded"),
+        [('a b;"}\n%[src]', 'a b;"}\n%[src]'), ("s" * 300, "s" * 255), ('\u674e"x', '\\u674e\\"x'), (7, "7")],
+    )
+    def test_a_tokens_subject_is_signed_and_audited(self, balancer, subject, recorded):
+        path, bearer = f"/{uuid.uuid4()}", token(self.ISSUER, "ES256", sub=subject)
+        seen = send(balancer, f"{path}?secret=1", ("Authorization", f"Bearer {bearer}"))[1]
+        assert base64.urlsafe_b64decode(self.identity(balancer, seen)[7] + "==").decode() == recorded
+        line = self.audit_line(balancer, f"GET {path}")
+        assert (line["consumer"], line["subject"], line["status"]) == ("shop", recorded, 200)
+        assert line["trace_id"] == seen["traceparent"].split("-")[1]
+
+    def test_the_subject_of_an_invalid_token_is_ignored(self, balancer):
+        bearer = token(self.ISSUER, "ES256", sub="root", aud="other")
+        seen = send(balancer, "/x", self.KEY, ("Authorization", f"Bearer {bearer}"))[1]
+        assert self.identity(balancer, seen)[5:] == ["billing", "42,100-199", "-"]
+
+    def test_a_missing_key_gets_a_json_error(self, balancer):
+        status, headers, problem = balancer.request()
+        assert (status, headers["www-authenticate"]) == (401, "Bearer")
+        assert (headers["content-type"], problem["status"]) == ("application/problem+json", 401)
+
+    @pytest.mark.parametrize(
+        ("path", "key", "consumer", "status"),
+        [
+            ('/wrong"key', "wrong", "-", 401),
+            ("/semi;colon", "of-billing", "billing", 400),
+            ("/" + "l" * 2048, "of-billing", "billing", 414),
+        ],
+        ids=["key", "semicolon", "length"],
+    )
+    def test_a_rejected_request_is_audited(self, balancer, path, key, consumer, status):
+        assert send(balancer, path, ("X-API-Key", key))[0] == status
+        line = self.audit_line(balancer, f"GET {path}"[:256])
+        assert (line["consumer"], line["status"]) == (consumer, status)
+
+    def test_the_largest_request_has_space_for_its_identity(self, balancer):
+        assert send(balancer, "/" + "p" * 2047, self.KEY, ("Cookie", "c" * 12900))[0] == 200

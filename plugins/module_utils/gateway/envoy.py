@@ -332,6 +332,8 @@ def connection_manager(table: Table, settings: Settings) -> dict[str, Any]:
         "always_set_request_id_in_response": True,
         "normalize_path": True,
         "merge_slashes": True,
+        # Routes match the encoded path, but the servers behind them decode it.
+        "path_with_escaped_slashes_action": "REJECT_REQUEST",
         "common_http_protocol_options": {
             "idle_timeout": "3600s",
             # Servers take an underscore for a hyphen, and so a header for one that the gateway has set.

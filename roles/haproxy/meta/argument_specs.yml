@@ -130,8 +130,9 @@ argument_specs:
         default: X-API-Key
       haproxy_routes:
         description: >-
-          Routing table of the gateways. If it defines C(consumers), HAProxy removes the API key and C(Authorization) headers and forwards only the
-          key's SHA-256 hash.
+          Routing table of the gateways. If it defines C(consumers), HAProxy rejects requests without a valid key or token and writes an audit line
+          for each request. It replaces the key with its SHA-256 hash and with the caller's identity, which it signs with the first of
+          C(platform_identity_keys) or with a key that it creates in C(platform_state_directory).
         type: dict
         default: "{{ lookup('sutazai.platform.host_variable', 'gateway_routes', host=haproxy_gateways | first | default(''), default={}) }}"
       haproxy_connections_maximum:

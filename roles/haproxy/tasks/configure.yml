@@ -15,4 +15,4 @@
       - path: "{{ haproxy_tls_reload_directory }}/haproxy"
         content: "{{ lookup('sutazai.platform.template', 'reload-certificates.j2') }}"
         mode: "0755"
-  diff: "{{ __haproxy_limited | length == 0 }}" # their keys' digests are secrets
+  diff: false # the old or the new file can contain key digests and the signing key

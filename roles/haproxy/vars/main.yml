@@ -20,7 +20,8 @@ __haproxy_reload_paths:
 __haproxy_rendered: "{{ lookup('sutazai.platform.template', 'haproxy.cfg.j2') }}"
 __haproxy_version: "{{ __haproxy_rendered | hash('sha256') }}"
 
-__haproxy_callers: "{{ haproxy_routes.consumers | default([]) }}"
+__haproxy_callers: "{{ haproxy_routes.consumers | default([], true) }}"
+__haproxy_identity_key: "{{ query('sutazai.platform.identity_keys') | first }}"
 __haproxy_issuers: "{{ __haproxy_callers | selectattr('issuer', 'defined') }}"
 # Each is called by its content, so that another key changes the configuration.
 __haproxy_issuer_files: >-
@@ -37,3 +38,22 @@ __haproxy_over_limit:
   status: 429
   detail: &over_limit Rate limit exceeded. This consumer has used all of its requests for the current minute.
   error: {message: *over_limit, type: rate_limit_error, code: rate_limit_exceeded}
+__haproxy_unauthorized:
+  type: about:blank
+  title: Unauthorized
+  status: 401
+  detail: &unauthorized The API key or token is missing, invalid or expired. Send it as a bearer token in the Authorization header.
+  error: {message: *unauthorized, type: authentication_error, code: invalid_api_key}
+__haproxy_ambiguous_path:
+  type: about:blank
+  title: Bad Request
+  status: 400
+  detail: &ambiguous The path contains an encoded slash, a backslash, a dot segment, an invalid escape or another character that is not allowed.
+  error: {message: *ambiguous, type: invalid_request_error, code: invalid_path}
+__haproxy_path_maximum_bytes: 2048
+__haproxy_long_path:
+  type: about:blank
+  title: URI Too Long
+  status: 414
+  detail: &long_path The path exceeds the limit of {{ __haproxy_path_maximum_bytes }} bytes.
+  error: {message: *long_path, type: invalid_request_error, code: invalid_path}
