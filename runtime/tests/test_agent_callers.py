@@ -40,8 +40,20 @@ def test_a_conversation_is_for_the_callers_own_tenant():
     )
 
 
-@pytest.mark.parametrize(("headers", "tenant", "status"), [(BILLING, 42, 200), (BILLING, 7, 404), ({}, 7, 200)])
-def test_the_answer_to_another_tenant_is_not_there(headers, tenant, status):
-    answer = ask(Recorded(done(tenant=tenant)), "GET", f"/v1/tasks/{uuid.uuid4()}", headers=headers)
-    assert answer.status_code == status and "tenant" not in answer.json()
-    assert ("output" in answer.json()) == (status == 200)
+class OneTenantsResult(Recorded):
+    async def find(self, task_id, tenant):
+        return self.answer if tenant == self.answer["tenant"] else None
+
+    async def tenants(self, task_id):
+        return {self.answer["tenant"]}
+
+
+@pytest.mark.parametrize(
+    ("headers", "tenant", "status"),
+    [(BILLING, 42, "done"), (BILLING, 7, "pending"), ({CONSUMER: "one;42"}, 7, "pending"), ({}, 7, "done")],
+)
+def test_another_tenants_task_looks_like_an_unknown_task(headers, tenant, status):
+    response = ask(OneTenantsResult(done(tenant=tenant)), "GET", f"/v1/tasks/{uuid.uuid4()}", headers=headers)
+    assert (response.status_code, response.json()["status"]) == (200, status)
+    assert "tenant" not in response.json()
+    assert ("output" in response.json()) == (status == "done")
