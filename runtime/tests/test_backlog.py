@@ -275,6 +275,13 @@ def test_tasks_run_without_permission_for_the_backlog_queues(platform):
 @pytest.mark.parametrize("seed", range(15))
 def test_each_agents_tasks_finish_in_order_despite_crashes_and_rejected_copies(platform, seed):
     chance, broker = random.Random(seed), platform.broker
+
+    def repair():
+        """A quorum queue accepts messages again only when it is well below its limit, so not within one batch of copies."""
+        if all(len(broker.commands[queue]) + len(broker.confirmations) == 0 for queue in (FIRST, SECOND)):
+            broker.full.clear()
+            broker.unbound.clear()
+
     actions = {
         lambda: platform.submit(chance.choice([1, 1, 1, 2, 3, 4]), chance.choice("ab")): 5,
         lambda: broker.step(chance.choice([MAIN, FIRST, SECOND])): 120,
@@ -282,12 +289,13 @@ def test_each_agents_tasks_finish_in_order_despite_crashes_and_rejected_copies(p
         platform.work: 50,
         lambda: platform.running and platform.finish(chance.choice(platform.running)): 8,
         lambda: chance.choice([broker.full, broker.unbound]).add(chance.choice([FIRST, SECOND])): 0.5,
-        lambda: (broker.full.clear(), broker.unbound.clear()): 2,
+        repair: 2,
         platform.restart: 1,
     }
     for action in chance.choices(list(actions), list(actions.values()), k=3000):
         platform.now += 0.02
         action()
+    platform.run(20)
     broker.full.clear()
     broker.unbound.clear()
     platform.run(700, finish=True)

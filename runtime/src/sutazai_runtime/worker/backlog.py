@@ -44,16 +44,15 @@ log = logging.getLogger("sutazai_runtime.partitions")
 
 @dataclass(eq=False)
 class Backlog:
-    """The numbers are publisher sequence numbers. Only one message is unconfirmed at a time, so that no copy can overtake a rejected one."""
+    """A backlog queue. The numbers are publisher sequence numbers."""
 
     name: str
     tenant: int | None = None
-    unconfirmed: int = 0
-    moving: Delivery | None = None  # the original of the unconfirmed message, unless that is a marker
+    unconfirmed: dict[int, Delivery | None] = field(default_factory=dict)  # the originals; None for a marker
     confirmed: int = 0
     received: int = 0
     closing: int = 0  # the marker that was published when the queue was empty
-    retry_at: float = 0.0
+    retry_at: float = 0.0  # set once RabbitMQ has rejected a message
 
     @property
     def known(self) -> bool:
@@ -65,7 +64,7 @@ class Backlog:
 class Receipt:
     """What is needed to acknowledge a delivery."""
 
-    tag: int | None  # None while a started task waits for its copy
+    tag: int | None  # None while the task is moving
     dead: bool | None = None  # set if the task finished meanwhile
 
 
@@ -132,6 +131,8 @@ class Partition:
 
     @property
     def full(self) -> bool:
+        if len(self._held) < self.window:
+            return False
         return sum(each.queue == self.name for each in self._held) >= self.window
 
     @property
@@ -218,51 +219,59 @@ class Partition:
     def move(self) -> None:
         """Releases empty backlog queues, assigns a free one, and publishes the next copies."""
         for backlog in self._backlogs or ():
-            if backlog.unconfirmed or (backlog.retry_at and self.clock() < backlog.retry_at):
+            if backlog.retry_at and (backlog.unconfirmed or self.clock() < backlog.retry_at):
                 continue
             if not backlog.confirmed:
                 # The return of this marker proves that the queue has no older message. A message count does not: it is 0 during a leader election.
-                self._send(backlog, None)
-                continue
-            if backlog.tenant and not self._releasing(backlog):
-                self._copy_next(backlog)
-            elif not backlog.tenant and self.full and self._is_empty(backlog):
+                if not backlog.unconfirmed:
+                    self._send(backlog, None)
+            elif backlog.tenant:
+                if not self._releasing(backlog):
+                    self._copy(backlog)
+            elif self.full and self._is_empty(backlog):
                 backlog.tenant = self._blocking_tenant()
-                self._copy_next(backlog)
+                self._copy(backlog)
 
     def _is_empty(self, backlog: Backlog) -> bool:
-        return backlog.received >= backlog.confirmed and all(each.queue != backlog.name for each in self._held)
+        arrived = not backlog.unconfirmed and backlog.received >= backlog.confirmed
+        return arrived and all(each.queue != backlog.name for each in self._held)
 
     def _releasing(self, backlog: Backlog) -> bool:
         """An empty queue is free when a marker has followed its acknowledgements. Until then, a crash could bring the tenant's tasks back."""
-        if backlog.closing == backlog.confirmed:
-            if backlog.received >= backlog.confirmed:
+        if backlog.closing:
+            if not backlog.unconfirmed and backlog.received >= backlog.closing:
                 backlog.tenant, backlog.closing = None, 0
         elif self._is_empty(backlog):
+            backlog.closing = self._published + 1
             self._send(backlog, None)
-            backlog.closing = backlog.unconfirmed
         else:
             return False
         return True
 
-    def _copy_next(self, backlog: Backlog) -> None:
+    def _copy(self, backlog: Backlog) -> None:
         """Copies nothing while the queue's last tasks finish quickly, so that a tenant with fast tasks leaves the queue again."""
         if not backlog.tenant or not (movable := self._movable(backlog.tenant)):
             return
         held = [each for each in self._held if each.queue == backlog.name]
         has_more = len(held) >= self.window and backlog.received < backlog.confirmed
-        if has_more or any(map(self._is_slow, (movable[0], *held))):
+        if not has_more and not any(map(self._is_slow, (movable[0], *held))):
+            return
+        # Publishing runs callbacks, which can finish a task or report a rejection.
+        while movable := self._movable(backlog.tenant):
             self._send(backlog, movable[0])
+            if backlog.retry_at:
+                return  # one at a time near a length limit, so that no copy overtakes a rejected one
 
     def _is_slow(self, delivery: Delivery) -> bool:
         return self.clock() - delivery.received_at >= SLOW_SECONDS
 
     def _send(self, backlog: Backlog, delivery: Delivery | None) -> None:
         # Before publishing, because py-amqp runs the callbacks of pending messages when it publishes.
-        backlog.unconfirmed, backlog.moving = self._published + 1, delivery
-        if delivery and delivery.started:
-            self._awaited[backlog.unconfirmed] = delivery
+        backlog.unconfirmed[self._published + 1] = delivery
+        if delivery:
             self._held[delivery].tag = None
+            if delivery.started:
+                self._awaited[self._published + 1] = delivery
         self._publish(backlog.name, delivery.message if delivery else None)
 
     def _movable(self, tenant: int | None = None) -> list[Delivery]:
@@ -305,24 +314,29 @@ class Partition:
         publisher, _, number = str((message.headers or {}).get(COPY_HEADER)).partition(" ")
         return int(number) if publisher == self._id else 0
 
-    def _unconfirmed(self, number: int, multiple: bool) -> list[Backlog]:
-        first = 1 if multiple else number
-        return [each for each in self._backlogs or () if each.unconfirmed and first <= each.unconfirmed <= number]
+    def _settled(self, last: int, multiple: bool) -> list[tuple[Backlog, int, Delivery | None]]:
+        return [
+            (backlog, number, backlog.unconfirmed.pop(number))
+            for backlog in self._backlogs or ()
+            for number in list(backlog.unconfirmed)
+            if number == last or (multiple and number < last)
+        ]
 
-    def _confirmed(self, number: int, multiple: bool) -> None:
-        for backlog in self._unconfirmed(number, multiple):
-            if delivery := backlog.moving:
+    def _confirmed(self, last: int, multiple: bool) -> None:
+        for backlog, number, delivery in self._settled(last, multiple):
+            backlog.confirmed = max(backlog.confirmed, number)
+            if delivery:
                 self._channel.basic_ack(delivery.message.delivery_tag)
                 if not delivery.started:
                     del self._held[delivery]
-            backlog.confirmed, backlog.unconfirmed, backlog.moving = backlog.unconfirmed, 0, None
 
-    def _rejected(self, number: int, multiple: bool, reason: str = "the queue is full") -> None:
-        for backlog in self._unconfirmed(number, multiple):
+    def _rejected(self, last: int, multiple: bool, reason: str = "the queue is full") -> None:
+        for backlog, number, delivery in self._settled(last, multiple):
             log.warning("cannot publish to the backlog queue %s, retrying: %s", backlog.name, reason)
-            if delivery := self._awaited.pop(backlog.unconfirmed, None):
+            backlog.closing, backlog.retry_at = 0, self.clock() + RETRY_SECONDS
+            if delivery:
+                self._awaited.pop(number, None)
                 self._attach(delivery, delivery.message.delivery_tag)
-            backlog.unconfirmed, backlog.moving, backlog.retry_at = 0, None, self.clock() + RETRY_SECONDS
 
     def _returned(self, _error: Exception, _exchange: str, _routing_key: str, message: Any) -> None:
         """A confirmation follows, although no queue has the message."""
