@@ -2,7 +2,7 @@
 # The tests that CI may skip. Each value is a regular expression: `step` for "stage: step" (optional), `tests` for the test's id, `reason` for its message.
 
 # Servers that CI doesn't have.
-- {tests: test_kong_server, reason: there is no kong}
+- {tests: test_kong_server|test_access_matrix, reason: there is no kong}
 - {tests: test_patroni_cluster, reason: Patroni or PostgreSQL isn't installed}
 - {tests: test_memory|test_chroma_restore, reason: there is no Chroma}
 - {tests: test_consul_versions, reason: the lab hasn't got Consul}

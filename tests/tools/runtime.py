@@ -5,11 +5,13 @@ Creates the runtime's virtual environment, builds its wheel, regenerates its gRP
 
 from __future__ import annotations
 
+import fcntl
 import subprocess
 import sys
 import tempfile
 import tomllib
 from collections.abc import Sequence
+from pathlib import Path
 
 from tests.tools.run import CHECKOUT, environment
 
@@ -27,13 +29,15 @@ def run(*command: str) -> None:
 
 
 def venv() -> None:
-    """Made anew when the requirements are newer, as the collection's own."""
-    if STAMP.exists() and STAMP.stat().st_mtime > REQUIREMENTS.stat().st_mtime:
-        return
-    if not PYTHON.exists():
-        run("uv", "venv", "--quiet", "--clear", "--python", sys.executable, str(VENV))
-    run("uv", "pip", "sync", "--quiet", "--require-hashes", "--python", str(PYTHON), str(REQUIREMENTS))
-    STAMP.touch()
+    """Made anew when the requirements are newer, as the collection's own. Stages that run in parallel may both call this."""
+    with Path(__file__).open("rb") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if STAMP.exists() and STAMP.stat().st_mtime > REQUIREMENTS.stat().st_mtime:
+            return
+        if not PYTHON.exists():
+            run("uv", "venv", "--quiet", "--clear", "--python", sys.executable, str(VENV))
+        run("uv", "pip", "sync", "--quiet", "--require-hashes", "--python", str(PYTHON), str(REQUIREMENTS))
+        STAMP.touch()
 
 
 def wheel() -> None:
