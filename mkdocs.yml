@@ -26,6 +26,7 @@ nav:
       - sizing.md
       - hosts.md
       - ports.md
+      - firewall.md
       - artifacts.md
       - air-gap.md
       - preflight.md
@@ -39,6 +40,8 @@ nav:
       - backup-restore.md
       - secrets.md
       - security.md
+      - audit.md
+      - erasure.md
       - monitoring.md
       - alerts.md
       - failover-tests.md
@@ -57,6 +60,7 @@ nav:
       - mesh.md
   - Reference:
       - api.md
+      - limits.md
       - reference/README.md
       - architecture.md
       - decisions.md

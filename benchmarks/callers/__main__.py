@@ -88,7 +88,7 @@ def measure(lab: Lab) -> dict[str, Any]:
         "Valid key": status(lab, old, "/v1/tasks", task),
         "No key": status(lab, "", "/v1/tasks", task),
         "Task for another tenant": status(lab, foreign, "/v1/tasks", task),
-        "Query for a task of another tenant": status(lab, foreign, f"/v1/tasks/{task['task_id']}"),
+        "Query for a task of another tenant": status(lab, foreign, f"/v1/tasks/{task['task_id']}?tenant_id=42"),
     }
     revoked = revoke(lab, old, {42: [own], 43: [foreign]})
     told["Revoked key"] = status(lab, old, "/v1/tasks", task)

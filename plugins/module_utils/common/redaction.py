@@ -54,6 +54,7 @@ _UUID_CONTEXT = re.compile(r"consul|token|acl|secret|accessor", re.IGNORECASE)
 # A digest of a key or password is a credential too. It counts as one unless its line or key says that it is a checksum.
 _DIGEST = re.compile(r"(?<![0-9a-f])[0-9a-f]{64,}", re.IGNORECASE)
 _CHECKSUM_CONTEXT = re.compile(r"checksum|sha-?256(?:sum|:|$)|artifact|/opt/", re.IGNORECASE)
+_HAPROXY = re.compile(r"(hmac\(sha256,|(?:-m str|X-Key-Digest) (?=[0-9a-f]{64}))[A-Za-z0-9+/=]+")
 _QUOTED = r"\\*\"(?:[^\"\\\n]|\\+[^\"\n])*\\*\"|\\*'(?:[^'\\\n]|\\+[^'\n])*\\*'"
 _PAIR = re.compile(
     r"(?<![\w.-])(?=[\w.-]*(?:pass|pwd|secret|token|cookie|credential|key|encrypt|auth|vault|userlist))([\w.-]{2,80})"
@@ -222,6 +223,7 @@ class Redactor:
         text = _PAIR.sub(self._pair, text)
         text = _OPTION.sub(self._pair, text)
         text = _BASE64_KEY.sub(MARK, text)
+        text = _HAPROXY.sub(rf"\1{MARK}", text)
         if _DIGEST.search(text):
             lines = text.split("\n")
             text = "\n".join(line if _CHECKSUM_CONTEXT.search(line) else _DIGEST.sub(MARK, line) for line in lines)

@@ -15,4 +15,4 @@
       - path: "{{ haproxy_tls_reload_directory }}/haproxy"
         content: "{{ lookup('sutazai.platform.template', 'reload-certificates.j2') }}"
         mode: "0755"
-  diff: false # the old or the new file can contain key digests and the signing key
+  diff: "{{ __haproxy_callers | length == 0 }}" # consumers add key digests and the signing key to the file

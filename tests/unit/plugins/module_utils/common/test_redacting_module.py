@@ -29,5 +29,11 @@ def test_a_digest_is_redacted_unless_it_is_a_checksum():
     assert Redactor().data({"sha256": DIGEST}) == {"sha256": DIGEST}
 
 
+def test_haproxys_signing_key_and_digests_are_redacted_whatever_the_consumer_is_called():
+    text = f"acl by-artifact-store var(txn.digest) -m str {DIGEST}\n%[var(txn.identity),hmac(sha256,c2lnbmluZw==),hex]"
+    assert DIGEST not in Redactor().text(text)
+    assert "c2lnbmluZw" not in Redactor().text(text)
+
+
 def test_the_digest_of_a_known_secret_is_redacted_everywhere():
     assert DIGEST not in str(Redactor(["a-long-api-key"]).data({"sha256": DIGEST, "msg": f"checksum {DIGEST}"}))
