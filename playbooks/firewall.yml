@@ -4,7 +4,7 @@
   hosts: all
   become: true
   gather_facts: false
-  any_errors_fatal: true # a wrong setting on one host stops the run before any host changes
+  any_errors_fatal: true # a host must not join while another host's firewall still blocks it
   roles:
     - role: sutazai.platform.firewall
       tags: firewall

@@ -4,7 +4,7 @@
     members: "{{ lookup('sutazai.platform.firewall_policy', 'members') }}"
   delegate_to: "{{ item }}"
   loop: "{{ __firewall_others }}"
-  run_once: true # noqa: run-once[task] the same for all hosts
+  any_errors_fatal: false # otherwise an unreachable host ends the play, even if it is ignored
   ignore_unreachable: true # a dead host blocks nothing
   register: __firewall_asked
 
@@ -14,7 +14,8 @@
     quiet: true
     fail_msg: >-
       The firewall on {{ __blocking | map(attribute='item') | join(', ') }} does not allow
-      {{ __blocking | map(attribute='missing') | flatten | unique | join(', ') }} yet, and this run does not update it. Run the playbook
-      sutazai.platform.firewall without --limit first.
+      {{ __blocking | map(attribute='missing') | flatten | unique | join(', ') }} yet, and this run does not update it. First run the playbook
+      sutazai.platform.firewall with --limit {{ __blocking | map(attribute='item') | join(',') }}.
   vars:
     __blocking: "{{ __firewall_asked.results | selectattr('missing', 'defined') | selectattr('missing') | list }}"
+  any_errors_fatal: true
