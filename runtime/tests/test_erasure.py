@@ -263,7 +263,8 @@ def test_released_passages_are_found_by_their_tasks_result(shards):
     assert [text in in_memory(shards) for text in ("a-old", "a-new", "b-old")] == [False, True, True]
 
 
-def test_other_dead_letters_survive_concurrent_erasures(app, topology, broker_settings):
+def test_other_dead_letters_survive_concurrent_erasures(app, topology, broker_settings, monkeypatch):
+    monkeypatch.setattr(dead_letters, "BATCH", 2)
     tenants = range(940, 944)
     for tenant in (*tenants, 949):
         put_dead(app, [[], {"tenant_id": tenant, "agent_id": "a"}, {}], task=IN_ORDER, id="t")

@@ -17,6 +17,7 @@ from redis.sentinel import MasterNotFoundError
 from redis_move import Move, Old
 from servers_here import CHECKOUT, wait_for
 from test_answers import check_tenants_with_the_same_task_id
+from test_erasure import check_released_keys
 
 from sutazai_runtime.agent.notifications import Notifications
 from sutazai_runtime.clients.sentinel import NotReplicated
@@ -112,6 +113,7 @@ class Load:
 def test_one_host_serves_documents_results_and_streams(tmp_path: Path) -> None:
     with running(tmp_path, 1) as (servers, settings), connect(settings) as client:
         state = State(client)
+        check_released_keys(state)
         assert state.update(agent_state("a"), lambda value: {**value, "step": 1}).version == 1
         assert next(state.follow(agent_state("a"), 60)).value == {"step": 1}
         client.hset(task_answer("taken"), "by", "another type")

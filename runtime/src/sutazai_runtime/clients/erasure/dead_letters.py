@@ -1,7 +1,7 @@
 """Erases the platform's tasks and history rows from the dead-letter queue.
 
-RabbitMQ cannot delete selected messages. So an erasure fetches every message, acknowledges those in its scope, and returns the others by closing
-its channel. They keep their order and their expiry, also if the worker crashes. Each return counts towards the queue's delivery limit, which the
+RabbitMQ cannot delete selected messages. So an erasure receives every message, acknowledges those in its scope, and returns the others by closing
+its channel. They keep their expiry and are not lost, also if the worker crashes. Each return counts towards the queue's delivery limit, which the
 role rabbitmq sets high enough.
 """
 
@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import json
 import time
+from collections import deque
 from collections.abc import Iterator
 from typing import Any
 
@@ -28,6 +29,8 @@ LOCK_SECONDS = 120.0
 READERS_SECONDS = 10.0
 PAUSE_SECONDS = 0.1
 PASSES = 4
+# Limits the broker's memory for messages that are on their way.
+BATCH = 100
 
 
 def erase_dead_letters(app: Celery, queue: str, history_queue: str, scope: Scope) -> int:
@@ -39,7 +42,7 @@ def erase_dead_letters(app: Celery, queue: str, history_queue: str, scope: Scope
             for _ in range(PASSES):
                 with connection.channel() as channel:
                     unseen, found = _length(channel, queue), 0
-                    while (message := channel.basic_get(queue)) is not None:
+                    for message in _messages(channel, queue, unseen):
                         unseen -= 1
                         found += _erase(connection, message, history_queue, scope)
                 if not found and unseen <= 0:
@@ -77,12 +80,34 @@ def _lock(channel: Any) -> None:
 
 
 def _length(channel: Any, queue: str) -> int:
-    """Waits until nobody holds a message. A quorum queue counts a client with a fetched message as a consumer."""
+    """Waits until nobody holds a message. A quorum queue also counts a client that holds a message from basic.get as a consumer."""
     for _ in _attempts(READERS_SECONDS):
         found = channel.queue_declare(queue, passive=True)
         if not found.consumer_count:
             return int(found.message_count)
     raise CannotErase("another program is reading the dead-letter queue. Repeat the request when it has finished")
+
+
+def _messages(channel: Any, queue: str, expected: int) -> Iterator[Any]:
+    """Yields the queue's messages, which stay unacknowledged. Adds a consumer for each batch, because basic.get is slow for quorum queues."""
+    received: deque[Any] = deque()
+    seen, capacity, heard_at = 0, 0, time.monotonic()
+    channel.basic_qos(0, BATCH, False)
+    while True:
+        if seen >= capacity:
+            channel.basic_consume(queue, callback=received.append)
+            capacity += BATCH
+        if not received:
+            try:
+                channel.connection.drain_events(timeout=PAUSE_SECONDS)
+            except TimeoutError:
+                # Fewer messages than expected are either still on their way, or have expired.
+                is_over = seen >= expected or time.monotonic() - heard_at > READERS_SECONDS
+                if is_over and not channel.queue_declare(queue, passive=True).message_count and not received:
+                    return
+        while received:
+            yield received.popleft()
+            seen, heard_at = seen + 1, time.monotonic()
 
 
 def _erase(connection: Any, message: Any, history_queue: str, scope: Scope) -> int:
