@@ -4,9 +4,13 @@ from __future__ import annotations
 
 import hashlib
 
+import pytest
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.testing import patch_module_args
-from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule
+from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import (
+    RedactingModule,
+    redacted_diff,
+)
 from ansible_collections.sutazai.platform.plugins.module_utils.common.redaction import Redactor
 
 DIGEST = hashlib.sha256(b"a-long-api-key").hexdigest()
@@ -20,6 +24,23 @@ def test_the_journal_gets_no_arguments(monkeypatch):
         assert "anything" in str(logged.pop())
         RedactingModule({"content": {}})
     assert logged == [("Invoked", None)]
+
+
+@pytest.mark.parametrize(
+    "setting",
+    [
+        '"splunk-token": "/hush",',
+        '"api_keys": [\n  "hush",\n  "hush"\n],',
+        "password: |\n  hush\n  hush",
+        "tokens:\n- hush\n- hush",
+        "- secret: hush\n  port: 81",
+        "Environment=DB_PASSWORD=ab&hush;hush hush",
+    ],
+)
+def test_a_secret_setting_of_any_form_is_not_in_a_diff(setting):
+    after = redacted_diff({"before": "", "after": f"{setting}\nport: 80\n"})["after"]
+    assert "hush" not in after
+    assert after.count("port: 8") == 1 + setting.count("port: 8")
 
 
 def test_a_digest_is_redacted_unless_it_is_a_checksum():
