@@ -10,7 +10,15 @@ major_changes:
   - New roles for monitoring - Prometheus, Alertmanager, the node exporter, VictoriaMetrics, Grafana, Jaeger and the OpenTelemetry Collector.
   - New playbooks for rolling restarts, upgrades and reboots, scaling, backup and restore, secret rotation, host replacement and failover tests.
   - The playbooks in ``playbooks/migrate/`` move PostgreSQL, Redis, RabbitMQ and traffic from an existing platform, with a rollback.
+  - The new role ``firewall`` generates default-deny nftables rules from the inventory. New inventories enable it; existing ones set ``firewall_enabled``.
+  - POST ``/v1/erasures`` removes the texts of a tenant, an agent or a task from Redis, the history, the agents' memory and the dead letters.
 minor_changes:
+  - Agents and load balancers write an audit line for each request.
+  - Each partition has backlog queues, so that one tenant's tasks do not delay another's. Tasks are ordered by tenant and agent.
+  - agent - every request has stated limits (``docs/limits.md``), and agents can have their own restricted RabbitMQ and Redis users.
+  - rabbitmq - ``dead-letters`` has a size limit and an expiry. Read "Upgrade from 0.1.0" in ``docs/upgrades.md`` before you run ``site``.
+  - The history keeps the rows of tenants without a partition in ``agent_data_overflow``.
+  - pki - the hosts of the group ``agents`` get a new certificate once, which names that group.
   - Checksums of third-party downloads are optional. The controller pins the publisher's checksum on first use.
   - >-
     ``make lab`` installs the platform on three hosts. ``make lab SIZE=full`` creates the 32-host lab. An existing lab keeps its size and its Consul version.
@@ -40,8 +48,25 @@ breaking_changes:
     ``restore`` and the other components. The paths in a checkout are unchanged.
   - Preflight no longer treats Swarm managers as Fabio hosts. List those hosts in the group ``fabio``.
 security_fixes:
+  - >-
+    With consumers, agents serve only requests whose identity the load balancers have signed, over HTTP and gRPC. Before, Fabio and the agents' ports needed
+    no key, and with Kong the header ``Connection`` removed a caller's tenant restriction. Programs that call agents directly must sign their requests.
+  - >-
+    An empty or null ``consumers``, ``tenants``, ``routes``, ``hosts`` or ``methods`` in ``gateway_routes`` meant "all" and is now rejected. Omit the key to
+    get its default.
+  - Paths with an encoded slash, a control character or a dot segment get 400. They bypassed a consumer's ``routes``.
+  - >-
+    Task IDs and Redis keys belong to a tenant. Another tenant's ID is reported as ``pending``, like an unknown ID. Programs that read an agent's task from
+    Redis must call ``task_answer(task_id, tenant)``. Stored results stay readable.
+  - Chroma and Ollama accept only the certificates of hosts in ``chroma_client_groups`` and ``ollama_client_groups``, by default ``agents``.
+  - pki - the CA no longer signs names or extensions that a host adds to its request.
+  - >-
+    Configuration files and key digests no longer reach journals, diffs or failure bundles. Existing journals can still contain digests, so rotate the API
+    keys and the tracing and monitoring passwords if others can read the journals.
   - A tarball that was built from a checkout contained its inventories and their secrets. Inventories, vaults and keys are no longer included.
 bugfixes:
+  - agent - a client's mistake, such as a prompt that is too long, gets a 4xx status instead of 502. It is not retried and leaves no dead letter.
+  - agent - history pages are limited by their uncompressed size.
   - drift, export - no longer report Redis's metrics user and the bindings of Celery's delayed delivery as differences.
   - runtime - with Redis Cluster, a result key of the wrong type no longer stalls all partitions of a worker.
   - pgbouncer - clients with ``target_session_attrs=read-write`` accept a new leader after its promotion.
