@@ -110,7 +110,7 @@ settings:
   description: >-
     Current settings, with the names and units of M(sutazai.platform.swarm_service). The keys are C(replicas),
     C(constraints), C(max_replicas_per_node), C(limits), C(reservations), C(stop_grace_seconds), C(restart_policy),
-    C(update) and C(rollback).
+    C(process_limit), C(update) and C(rollback).
   returned: when the service exists
   type: dict
 update_state:

@@ -114,7 +114,8 @@ def test_a_topology_is_declared_once(topology):
     first = run("rabbitmq_topology", **topology)
     assert not first.get("failed"), first
     found = queues()
-    assert set(found) == {"inference", "dead-letters", *(f"ai.tasks.{number}" for number in range(4))}
+    partitions = {f"ai.tasks.{number}{suffix}" for number in range(4) for suffix in ("", ".backlog.0", ".backlog.1")}
+    assert set(found) == {"inference", "dead-letters", *partitions}
     assert {queue["type"] for queue in found.values()} == {"quorum"}
     again = run("rabbitmq_topology", **topology)
     assert (again["changed"], again["conflicts"]) == (False, [])

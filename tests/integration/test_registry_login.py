@@ -185,7 +185,7 @@ def test_the_swarm_is_given_the_login_when_the_service_is_written(engine):
 
 def test_another_password_is_an_update(engine):
     service(engine)
-    would = service(engine, check=True, registry_password="the-next-password")
+    would = service(engine, check=True, registry_password="the-next-password", _ansible_diff=True)
     assert would["differences"] == ["Labels.sutazai.registry-login"]
     assert "password" not in json.dumps(would["diff"])
     assert service(engine, registry_password="the-next-password")["changed"]
