@@ -23,11 +23,12 @@ from servers_here import environment, messages_in, wait_for, worker
 
 from sutazai_runtime.clients.broker.app import CannotPublish, create_app, publish
 from sutazai_runtime.clients.state import State, connect, task_answer
-from sutazai_runtime.core.partitioning import partition_names, routing_key_of
+from sutazai_runtime.core.partitioning import backlog_name, partition_names, routing_key_of
 from sutazai_runtime.core.routing import HEALTH, IN_ORDER, UNORDERED, TaskSettings
 from tests.integration.ports import free_ports
 
 DECLARED = {"inference", "health", "processing", "training", "history", "dead-letters", *partition_names()}
+BACKLOGS = {backlog_name(name, number) for name in partition_names() for number in range(2)}
 
 
 @pytest.fixture(scope="module")
@@ -225,7 +226,7 @@ def test_tasks_are_answered_once_and_nothing_else_is_declared(
         names = {queue["name"] for queue in topology.get("/queues/%2F").json()}
     assert [answer["output"] for answer in answers] == [*map(str, range(12)), "unordered"]
     assert {answer["backend"] for answer in answers} == {"echo"}
-    others = {name for name in names - DECLARED if not name.startswith("celery_delayed_")}
+    others = {name for name in names - DECLARED - BACKLOGS if not name.startswith("celery_delayed_")}
     assert all("pidbox" in name or name.startswith("celeryev") for name in others), others
     assert waiting("dead-letters") == 0
 
