@@ -26,6 +26,12 @@ platform_state_directory: "{{ lookup('env', 'HOME') }}/.local/share/sutazai/prod
 platform_smoke_test: true
 platform_api_key_file: "{{ platform_state_directory }}/api-key"
 
+# The host firewall blocks everything except the platform's own traffic, SSH and the edge. See docs/firewall.md.
+firewall_enabled: true
+# Addresses or networks that may open Prometheus, Consul and the other web interfaces, and that may connect to PostgreSQL, Redis and RabbitMQ.
+firewall_operators: []
+firewall_data_clients: []
+
 # Failover tests inject faults only if this is true.
 platform_failover_tests_allowed: false
 

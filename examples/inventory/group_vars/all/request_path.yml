@@ -3,8 +3,9 @@
 
 agent_image_source: registry
 agent_registry_password: "{{ registry_password }}"
-agent_rabbitmq_password: "{{ rabbitmq_application_password }}"
-agent_redis_password: "{{ redis_application_password }}"
+# The roles rabbitmq and redis create these users with only the permissions that agents need. Their passwords are in the vault.
+agent_rabbitmq_user: agent
+agent_redis_user: agent
 kong_traces_password: "{{ otel_collector_password }}"
 agent_tracing_password: "{{ otel_collector_password }}"
 

@@ -9,7 +9,8 @@
 #   redis_admin_password: "{{ lookup('community.hashi_vault.hashi_vault', 'secret/redis:admin') }}"
 
 # To rotate a secret, see docs/secrets.md. During a rotation, the old value stays valid while its variable is set: redis_previous_admin_password,
-# redis_previous_replication_password, redis_previous_application_password, redis_previous_sentinel_password, platform_consul_previous_management_token.
+# redis_previous_replication_password, redis_previous_application_password, redis_previous_agent_password, redis_previous_sentinel_password,
+# platform_consul_previous_management_token.
 
 platform_consul_management_token: change-me-uuid
 consul_gossip_key: change-me-base64-of-32-bytes
@@ -36,6 +37,10 @@ pgbackrest_cipher_passphrase: change-me-pgbackrest-cipher
 
 # Secrets of the request path. Clients send gateway_api_key as their API key, including clients of the OpenAI-compatible API.
 gateway_api_key: change-me-gateway-key-of-the-first-caller
+# The load balancers sign each request's identity with the first key. Agents accept every key in the list.
+platform_identity_keys: [change-me-identity-key-of-the-platform]
+agent_rabbitmq_password: change-me-agent-rabbitmq
+agent_redis_password: change-me-agent-redis
 celery_rabbitmq_password: change-me-celery-rabbitmq
 autoscaler_rabbitmq_password: change-me-autoscaler-rabbitmq
 flower_rabbitmq_password: change-me-flower-rabbitmq
