@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from tests.quality.project import ansible_files, roles, text_of, tracked
+from tests.quality.project import CHECKOUT, ansible_files, load_yaml, roles, text_of, tracked
 
 MAXIMUM_LINES = 120
 INJECTED_FACT = re.compile(
@@ -90,3 +90,26 @@ def passes_on(role, name, number, other, line):
     ):
         return True
     return any(longer.startswith(other) and longer == role for longer in roles())
+
+
+SENDERS = {f"ansible.builtin.{module}" for module in ("uri", "get_url", "command", "shell")}
+SECRET_VALUE = re.compile(r"\{\{[^}]*(password|token|secret|api_key|_declared)(?!\w*_(file|path|directory))")
+
+
+def logged_secrets(node):
+    """A module logs its arguments to the host's journal, except url_password."""
+    if isinstance(node, list):
+        return [name for each in node for name in logged_secrets(each)]
+    if not isinstance(node, dict) or node.get("no_log") is True:
+        return []
+    found = logged_secrets(list(node.values()))
+    for module in SENDERS & node.keys():
+        arguments = node[module] if isinstance(node[module], dict) else {"cmd": node[module]}
+        if SECRET_VALUE.search(str({**arguments, "url_password": ""})):
+            found.append(node.get("name"))
+    return found
+
+
+def test_requests_and_commands_with_secrets_have_no_log():
+    names = [name for name in ansible_files() if name.startswith(("roles/", "playbooks/"))]
+    assert [(name, task) for name in names for task in logged_secrets(load_yaml(CHECKOUT / name))] == []

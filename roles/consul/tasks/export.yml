@@ -1,4 +1,12 @@
 ---
+# First, because this task can show why Consul is unreachable or rejects the token.
+- name: List the Consul servers
+  sutazai.platform.consul_cluster_info:
+    url: "{{ __consul_url }}"
+    token: "{{ consul_management_token }}"
+  delegate_to: "{{ __consul_api_host }}"
+  register: __consul_info
+
 - name: Read the Consul agent's running configuration
   ansible.builtin.uri:
     url: "{{ __consul_url }}/v1/agent/self"
@@ -7,6 +15,7 @@
     use_proxy: false
   delegate_to: "{{ __consul_api_host }}"
   check_mode: false
+  no_log: true
   register: __consul_self
 
 - name: Read the Autopilot configuration
@@ -17,14 +26,8 @@
     use_proxy: false
   delegate_to: "{{ __consul_api_host }}"
   check_mode: false
+  no_log: true
   register: __consul_autopilot_now
-
-- name: List the Consul servers
-  sutazai.platform.consul_cluster_info:
-    url: "{{ __consul_url }}"
-    token: "{{ consul_management_token }}"
-  delegate_to: "{{ __consul_api_host }}"
-  register: __consul_info
 
 - name: Export the Consul settings as role variables
   ansible.builtin.set_fact:
