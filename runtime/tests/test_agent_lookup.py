@@ -53,12 +53,19 @@ def test_a_caller_gets_its_own_tenants_result(in_redis, in_history, tenants, ten
 
 @pytest.mark.parametrize(
     ("in_redis", "in_history", "tenant", "status"),
-    [([7, 42], [], None, 409), ([7], [42], None, 409), ([], [7, 42], None, 409), ([], [], 100, 403), ([], [], -1, 422)],
+    [([7, 42], [], None, 409), ([], [7, 42], None, 409), ([], [], 100, 403), ([], [], -1, 422)],
 )
 def test_an_ambiguous_id_or_a_wrong_tenant_is_rejected(in_redis, in_history, tenant, status):
     with pytest.raises(Problem) as raised:
         found(Stored(in_redis), in_history, (1, 99), tenant)
     assert raised.value.status == status
+
+
+def test_the_history_is_not_queried_if_redis_has_the_result():
+    async def history(_task_id, _may):
+        pytest.fail("the history was queried")
+
+    assert asyncio.run(find(Stored([7]), TASK_ID, Caller(), None, history)).body()["output"] == "redis 7"
 
 
 def test_a_redis_error_does_not_name_the_server():

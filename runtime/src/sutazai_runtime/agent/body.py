@@ -10,7 +10,7 @@ from typing import Any
 from starlette.requests import ClientDisconnect, Request
 
 from sutazai_runtime.agent.handling import Problem
-from sutazai_runtime.agent.parsing import too_deep
+from sutazai_runtime.agent.parsing import quoted, too_deep
 from sutazai_runtime.agent.settings import Limits
 
 
@@ -24,7 +24,7 @@ async def body_of(request: Request, limits: Limits) -> Any:
                 HTTPStatus.REQUEST_ENTITY_TOO_LARGE,
                 f"the request body has more than the limit of {limits.max_json_values} JSON values",
             )
-        return json.loads(text)
+        return json.loads(text, object_pairs_hook=_object)
     except RecursionError:
         raise too_deep(limits) from None
     except (json.JSONDecodeError, UnicodeDecodeError) as error:
@@ -32,6 +32,16 @@ async def body_of(request: Request, limits: Limits) -> Any:
     # Python refuses to convert an integer of more than 4300 digits.
     except ValueError as error:
         raise Problem(HTTPStatus.BAD_REQUEST, "the request body has a number that does not fit into 64 bits") from error
+
+
+def _object(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    """Parsers disagree about which of two values for a key counts, so a repeated key is rejected."""
+    found = dict(pairs)
+    if len(found) < len(pairs):
+        # The dictionary keeps the order of first occurrences, so the first difference is a repeated key.
+        index = next((index for index, key in enumerate(found) if key != pairs[index][0]), len(found))
+        raise Problem(HTTPStatus.BAD_REQUEST, f"the request body repeats the key {quoted(pairs[index][0])}")
+    return found
 
 
 async def _read(request: Request, limit: int) -> bytearray:

@@ -30,9 +30,8 @@ async def find(
             raise Problem(HTTPStatus.UNPROCESSABLE_ENTITY, f"tenant_id must be between 1 and {LARGEST_TENANT}")
         caller.require(tenant)
     found = await stored(service, task_id, tenant, caller.may)
-    # Without a tenant, the history can have a second task with this ID that Redis no longer has.
-    if history and (tenant is None or not found):
-        found = {**await history(task_id, caller.may if tenant is None else lambda each: each == tenant), **found}
+    if history and not found:
+        found = dict(await history(task_id, caller.may if tenant is None else lambda each: each == tenant))
     if len(found) > 1:
         raise Problem(HTTPStatus.CONFLICT, "several tenants have a task with this ID. Add tenant_id", task_id=task_id)
     if not found:
