@@ -47,7 +47,7 @@ def keys_file(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def verifier(keys_file):
-    return Verifier(IdentitySettings(mode="signed", keys_file=keys_file))
+    return Verifier(IdentitySettings(mode="signed", keys_file=keys_file, path_prefixes="/ai/,/api"))
 
 
 @pytest.fixture
@@ -67,6 +67,7 @@ ACCEPTED = {
     "a retry after a long request": lambda: [signed(age=700)],
     "a clock that is ahead": lambda: [signed(age=-200)],
     "a stripped prefix": lambda: [signed(path="/api/v1/tasks")],
+    "a prefix that is set with a final slash": lambda: [signed(path="/ai/v1/tasks")],
     "an encoded letter": lambda: [signed(path="/v1/t%61sks")],
     "the signed request ID": lambda: [signed(), (EDGE_REQUEST_ID, REQUEST_ID)],
     "a wider unsigned header": lambda: [signed(), (CONSUMER, "root;")],
@@ -80,6 +81,8 @@ REJECTED = {
     "too far ahead": lambda: [signed(age=-1000)],
     "another method": lambda: [signed(method="GET")],
     "another path": lambda: [signed(path="/v1/tasks/1")],
+    "another service's prefix": lambda: [signed(path="/docs/v1/tasks")],
+    "a path below a stripped prefix": lambda: [signed(path="/api/docs/v1/tasks")],
     "part of a segment": lambda: [signed(path="/xv1/tasks")],
     "another request ID": lambda: [signed(), (EDGE_REQUEST_ID, str(uuid.UUID(int=2)))],
     "two headers": lambda: [signed(), signed()],

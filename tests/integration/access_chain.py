@@ -143,6 +143,7 @@ class Backends:
         environment = runtime_environment(
             SUTAZAI_AGENT_HOST=HOST,
             SUTAZAI_IDENTITY_MODE="signed",
+            SUTAZAI_IDENTITY_PATH_PREFIXES="/api",
             SUTAZAI_IDENTITY_KEYS_FILE=secret_file(self.directory / f"{name}.keys", SIGNING_KEY),
             **settings,
         )

@@ -767,6 +767,7 @@ class TestWithConsumers:
         consumers = [
             {"name": "billing", "keys": ["of-billing"], "tenants": [42, "100-199"]},
             {"name": "shop", "keys": ["of-shop"], "issuer": issuer},
+            {"name": "m" * 63, "keys": ["of-many"], "tenants": [*range(1000, 1399), 10000]},  # 2000 characters
             {"name": "empty", "keys": ["of-empty"], "tenants": []},
             {"name": "disabled", "keys": [], "requests_per_minute": 1},
         ]
@@ -775,7 +776,8 @@ class TestWithConsumers:
         yield edge.balancers["lb-2"]
         output += succeeded(edge.role("configure", diff=True))
         edge.balancers["lb-2"].reload()
-        assert "hmac(" not in output and hashlib.sha256(b"of-shop").hexdigest() not in output
+        key = base64.b64encode((edge.directory / "state/identity.keys").read_bytes().strip()).decode()
+        assert key not in output and hashlib.sha256(b"of-shop").hexdigest() not in output
 
     def identity(self, balancer: Balancer, seen: dict) -> list[str]:
         key = (balancer.directory.parent / "state/identity.keys").read_text().strip()
@@ -805,13 +807,20 @@ class TestWithConsumers:
             assert self.identity(balancer, send(balancer, "/x", ("X-API-Key", key))[1])[6] == tenants
 
     @pytest.mark.parametrize(
-        ("subject", "recorded"),
-        [('a b;"}\n%[src]', 'a b;"}\n%[src]'), ("s" * 300, "s" * 255), ('\u674e"x', '\\u674e\\"x'), (7, "7")],
+        ("claims", "recorded"),
+        [
+            *(({"sub": text}, text) for text in ('a b;"}\n%[src]', "s" * 255, "12345678901", "corp\\user")),
+            *(({"sub": other}, "-") for other in ("s" * 256, "jos\u00e9", '\u674e"x', 12345678901, True)),
+            ({"act": {"sub": "admin"}, "sub": "ann", "name": "Jos\u00e9"}, "ann"),
+            ({"act": {"sub": "admin"}, "sub": "\u674e"}, "-"),
+            ({"act": {"sub": "admin"}}, "-"),
+        ],
     )
-    def test_a_tokens_subject_is_signed_and_audited(self, balancer, subject, recorded):
-        path, bearer = f"/{uuid.uuid4()}", token(self.ISSUER, "ES256", sub=subject)
+    def test_a_tokens_subject_is_recorded_exactly_or_not_at_all(self, balancer, claims, recorded):
+        path, bearer = f"/{uuid.uuid4()}", token(self.ISSUER, "ES256", **claims)
         seen = send(balancer, f"{path}?secret=1", ("Authorization", f"Bearer {bearer}"))[1]
-        assert base64.urlsafe_b64decode(self.identity(balancer, seen)[7] + "==").decode() == recorded
+        encoded = self.identity(balancer, seen)[7]
+        assert (encoded if encoded == "-" else base64.urlsafe_b64decode(f"{encoded}==").decode()) == recorded
         line = self.audit_line(balancer, f"GET {path}")
         assert (line["consumer"], line["subject"], line["status"]) == ("shop", recorded, 200)
         assert line["trace_id"] == seen["traceparent"].split("-")[1]
@@ -841,4 +850,15 @@ class TestWithConsumers:
         assert (line["consumer"], line["status"]) == (consumer, status)
 
     def test_the_largest_request_has_space_for_its_identity(self, balancer):
-        assert send(balancer, "/" + "p" * 2047, self.KEY, ("Cookie", "c" * 12900))[0] == 200
+        assert send(balancer, "/" + "p" * 2047, ("X-API-Key", "of-many"), ("Cookie", "c" * 12900))[0] == 200
+
+    def test_the_status_port_has_the_fingerprint_of_the_key(self, balancer):
+        key = (balancer.directory.parent / "state/identity.keys").read_text().strip()
+        assert balancer.status("/identity") == hmac.digest(key.encode(), b"fingerprint", "sha256").hex()
+
+    def test_another_controller_does_not_replace_the_key(self, edge, balancer, tmp_path):
+        before = (balancer.directory / "haproxy.cfg").read_text()
+        table = {"gateway_routes": {"consumers": [{"name": "shop", "keys": ["of-shop"]}]}}
+        done = edge.role("configure", gateways=table, platform_state_directory=str(tmp_path))
+        assert done.returncode != 0 and "sign with a key that is not in" in done.stdout
+        assert (balancer.directory / "haproxy.cfg").read_text() == before

@@ -51,6 +51,8 @@ CLAIM = re.compile(r"^[A-Za-z0-9._~:/?&=+@-]+$")
 TENANTS = re.compile(r"^(\d{1,10})(?:-(\d{1,10}))?$")
 #: PostgreSQL's INT, which agent_data has for tenants.
 LARGEST_TENANT = 2**31 - 1
+#: The signed identity lists the tenants, and must fit into the space that HAProxy reserves (tune.maxrewrite).
+LONGEST_TENANTS = 2000
 #: Kong's limit for the interval of checks.
 LONGEST_SECONDS = 65535
 
@@ -516,8 +518,14 @@ class Reader:
         return (name, audience) if name and audience else ()
 
     def tenants(self, consumer: dict, where: str) -> tuple[tuple[int, int], ...]:
-        found = []
-        for number, each in enumerate(self.sequence(consumer, "tenants", where)):
+        found, listed = [], self.sequence(consumer, "tenants", where)
+        if (length := len(",".join(map(str, listed)))) > LONGEST_TENANTS:
+            self.say(
+                f"The list of tenants has {length} characters with commas, but the limit is {LONGEST_TENANTS}.",
+                f"{where}.tenants",
+                "Use ranges such as '100-199', or split the consumer.",
+            )
+        for number, each in enumerate(listed):
             match = TENANTS.fullmatch(str(each))
             first, last = (int(match[1]), int(match[2] or match[1])) if match else (0, 0)
             if not 1 <= first <= last <= LARGEST_TENANT:

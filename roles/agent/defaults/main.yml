@@ -53,6 +53,7 @@ agent_tags:
    urlprefix-/v1/memory/, urlprefix-/v1/openapi.json, urlprefix-/v1/history, urlprefix-/v1/erasures, urlprefix-/v1]
 agent_environment: {}
 agent_identity_mode: "{{ 'signed' if __agent_consumers else 'none' }}"
+agent_identity_path_prefixes: "{{ __agent_stripped }}"
 agent_log_driver: journald
 agent_log_options: "{{ {'tag': 'sutazai-agent'} if agent_log_driver == 'journald' else {} }}"
 

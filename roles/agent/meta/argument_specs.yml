@@ -213,6 +213,15 @@ argument_specs:
         type: str
         choices: [none, signed, gateway]
         default: "{{ 'signed' if __agent_consumers else 'none' }}"
+      agent_identity_path_prefixes:
+        description:
+          - Prefixes that are removed from a path between the load balancers and the agents. Agents accept a signature for their own path, with or without
+            one of these prefixes.
+          - The default has the paths of all routes with C(strip_path) in C(gateway_routes), and the C(strip=) options in O(agent_tags). If some of
+            those routes lead to other services, list only the agents' prefixes.
+        type: list
+        elements: str
+        default: "{{ __agent_stripped }}"
       agent_log_driver:
         description: Docker logging driver for the agents' output, which includes the audit log. If empty, the Docker daemon's default driver is used.
         type: str

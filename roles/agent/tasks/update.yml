@@ -1,4 +1,9 @@
 ---
+# In check mode, the plays before this one have not updated the load balancers.
+- name: Check that the agents will accept the load balancers' signatures
+  ansible.builtin.import_tasks: signers.yml
+  when: __agent_signed and groups['load_balancers'] | default([]) | length > 0 and not ansible_check_mode
+
 # The autoscaler would make the number that it changes in the midst of an update part of what is rolled back to.
 - name: Update the agents while the autoscaler is paused
   vars:
@@ -19,7 +24,7 @@
     - name: Fail if the agent service did not converge
       ansible.builtin.assert:
         that: __agent_made.problems | length == 0
-        fail_msg: "{{ __agent_made.problems | join('\n') }}"
+        fail_msg: "{{ (__agent_made.problems + ([] if agent_identity_mode == 'none' or __agent_image_built else [__agent_old_image_hint])) | join('\n') }}"
         quiet: true
   always:
     - name: Resume the autoscaler

@@ -89,11 +89,20 @@ __agent_limit_errors: >-
   {{ errors }}
 __agent_signed: "{{ agent_identity_mode == 'signed' }}"
 __agent_gateway: "{{ groups['gateways'] | default([]) | first | default('') }}"
-__agent_consumers: >-
-  {{ __agent_gateway != ''
-     and lookup('sutazai.platform.host_variable', 'gateway_routes', host=__agent_gateway, default={}).consumers | default([], true) | length > 0 }}
+__agent_table: "{{ lookup('sutazai.platform.host_variable', 'gateway_routes', host=__agent_gateway, default={}) if __agent_gateway else {} }}"
+__agent_consumers: "{{ __agent_table.consumers | default([], true) | length > 0 }}"
+# Every route counts, because an upstream's address does not show whether it leads to the agents. Fabio can strip a second prefix.
+__agent_stripped_by_gateways: >-
+  {{ __agent_table.routes | default([]) | selectattr('strip_path', 'defined') | selectattr('strip_path') | map(attribute='path', default='/')
+     | map('regex_replace', '/$', '') }}
+__agent_stripped_by_fabio: "{{ agent_tags | join(' ') | regex_findall(' strip=([^ ]+)') | map('regex_replace', '/$', '') }}"
+__agent_stripped: "{{ ([''] + __agent_stripped_by_gateways) | product([''] + __agent_stripped_by_fabio) | map('join') | select | unique | sort }}"
+__agent_rejected_signers: >-
+  {{ __agent_signers.results | selectattr('status', 'defined') | rejectattr('status', 'eq', -1)
+     | rejectattr('content', 'in', query('sutazai.platform.identity_keys') | map('sutazai.platform.key_fingerprint') | list) | map(attribute='item') }}
 __agent_identity_environment:
   SUTAZAI_IDENTITY_KEYS_FILE: /run/secrets/identity.keys
+  SUTAZAI_IDENTITY_PATH_PREFIXES: "{{ agent_identity_path_prefixes | join(',') }}"
 __agent_identity_secrets:
   - name: identity
     content: "{{ query('sutazai.platform.identity_keys') | join(__agent_newline) }}"
@@ -144,6 +153,18 @@ __agent_queue_secrets:
 __agent_configs:
   - {name: ca, path: "{{ agent_tls_ca_file }}", target: /etc/sutazai/pki/ca.crt}
 
+__agent_health_probe: >-
+  import os, socket, sys;
+  ask = lambda path: (s := socket.create_connection(('127.0.0.1', 8080), 4)).sendall(b'GET %s HTTP/1.0\r\n\r\n' % path) or s.recv(64);
+  b' 200 ' in ask(b'/health') or sys.exit(1)
+# An old image ignores the identity mode, and must never get requests. Each container is asked until it passes once, because each request is audited.
+__agent_identity_probe: >-
+  done = '/tmp/identity-checked';
+  os.path.exists(done) or b' 401 ' in ask(b'/v1/models') or sys.exit('The agent does not reject requests without an identity.');
+  os.access(os.path.dirname(done), os.W_OK) and open(done, 'a').close()
+__agent_old_image_hint: >-
+  If the new containers are unhealthy, agent_image may be too old to check identities (agent_identity_mode is {{ agent_identity_mode }}). Use a current
+  image, or set agent_identity_mode to none to run the old image without that protection (docs/agents.md#roll-back-an-agent-release).
 # The first answer counts as running, so the interval is also how soon a new agent is used. Python's own client takes longer to load than to ask.
 __agent_healthcheck:
   test:
@@ -151,9 +172,7 @@ __agent_healthcheck:
     - /opt/sutazai/bin/python
     - -IS
     - -c
-    - >-
-      import socket; s = socket.create_connection(('127.0.0.1', 8080), 4); s.sendall(b'GET /health HTTP/1.0\r\n\r\n');
-      raise SystemExit(b' 200 ' not in s.recv(64))
+    - "{{ __agent_health_probe }}{{ '' if agent_identity_mode == 'none' else '; ' ~ __agent_identity_probe }}"
   interval_seconds: 5
   timeout_seconds: 5
   retries: 6

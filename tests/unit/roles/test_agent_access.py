@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 import hashlib
+import socket
+from types import SimpleNamespace
 
 import pytest
+from ansible_collections.sutazai.platform.plugins.filter.key_fingerprint import key_fingerprint
 
 from tests.unit.roles.rendering import Role
 from tests.unit.roles.role_checks import errors
@@ -45,6 +48,63 @@ def test_consumers_without_load_balancers_need_a_decision():
     assert "the group load_balancers is empty" in error
     assert errors(agent([{"name": "shop"}], [], platform_identity_keys=KEYS)) == []
     assert errors(agent([{"name": "shop"}], [], agent_identity_mode="gateway")) == []
+
+
+def test_only_a_running_load_balancer_without_an_accepted_key_blocks_an_update():
+    results = [
+        *({"item": "accepted", "status": 200, "content": key_fingerprint(key)} for key in KEYS),
+        {"item": "other-key", "status": 200, "content": key_fingerprint("c" * 32)},
+        {"item": "unsigned", "status": 503, "content": "No server is available"},
+        {"item": "stopped", "status": -1, "content": ""},
+        {"item": "dead", "unreachable": True},
+    ]
+    role = agent([{"name": "shop"}], ["lb-1"], platform_identity_keys=KEYS, __agent_signers={"results": results})
+    assert role.value("__agent_rejected_signers") == ["other-key", "unsigned"]
+    query = role.loader.load_from_file(str(role.directory / "tasks/signers.yml"))[0]
+    assert (query["ignore_unreachable"], query["any_errors_fatal"]) == (True, False)
+
+
+@pytest.mark.parametrize(
+    ("tags", "prefixes"), [(["urlprefix-/v1"], "/api"), (["urlprefix-/ai strip=/ai"], "/ai,/api,/api/ai")]
+)
+def test_agents_are_told_which_prefixes_are_stripped(tags, prefixes):
+    role = agent([{"name": "shop"}], ["lb-1"], agent_tags=tags)
+    role.variables["hostvars"]["gateway-1"]["gateway_routes"]["routes"] = [
+        {"path": "/api/", "strip_path": True},
+        {"path": "/docs", "strip_path": False},
+        {"path": "/v1"},
+        {"strip_path": True},
+    ]
+    assert role.value("__agent_environment")["SUTAZAI_IDENTITY_PATH_PREFIXES"] == prefixes
+
+
+@pytest.mark.parametrize(
+    ("mode", "health", "unsigned", "passes", "probes"),
+    [
+        ("signed", 200, 401, 2, 1),
+        ("signed", 200, 200, 0, 2),
+        ("gateway", 200, 200, 0, 2),
+        ("signed", 503, 401, 0, 0),
+        ("none", 200, 200, 2, 0),
+    ],
+)
+def test_an_agent_that_ignores_the_mode_is_never_healthy(monkeypatch, tmp_path, mode, health, unsigned, passes, probes):
+    paths, statuses = [], {b"/health": health, b"/v1/models": unsigned}
+    connection = SimpleNamespace(
+        sendall=lambda request: paths.append(request.split()[1]),
+        recv=lambda _size: b"HTTP/1.1 %d Status" % statuses[paths[-1]],
+    )
+    monkeypatch.setattr(socket, "create_connection", lambda *_: connection)
+    code = agent([], [], agent_identity_mode=mode).value("__agent_healthcheck")["test"][-1]
+
+    def healthy() -> bool:
+        try:
+            exec(code.replace("/tmp/", f"{tmp_path}/"), {})  # noqa: S102 (the code under test)
+        except SystemExit:
+            return False
+        return True
+
+    assert (healthy() + healthy(), paths.count(b"/v1/models")) == (passes, probes)
 
 
 def test_containers_are_restricted_and_log_to_the_journal():

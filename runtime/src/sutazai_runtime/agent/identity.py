@@ -42,6 +42,7 @@ class IdentitySettings(Settings):
         "none", description="none: no identity is needed; signed: a signed identity; gateway: the unsigned header"
     )
     keys_file: Path | None = Field(None, description="file with the accepted signing keys, one on each line")
+    path_prefixes: str = Field("", description="comma-separated prefixes that a gateway removes from the signed path")
     # A gateway may buffer a slow upload, or repeat a request whose agent failed after up to 600 s.
     max_age_seconds: int = Field(900, gt=0, description="how long a signed identity is valid")
 
@@ -103,6 +104,7 @@ class Verifier:
 
     def __init__(self, settings: IdentitySettings) -> None:
         self._settings = settings
+        self._prefixes = {"", *(prefix.strip().rstrip("/") for prefix in settings.path_prefixes.split(","))}
         self._keys = read_secrets(settings.keys_file, "SUTAZAI_IDENTITY_KEYS_FILE") if settings.mode == "signed" else []
         if any(len(key) < SHORTEST_KEY for key in self._keys):
             raise CannotStart(
@@ -130,8 +132,7 @@ class Verifier:
             raise unauthorized("the signed identity is malformed, or was signed with a key that this agent lacks")
         if not -CLOCK_SKEW_SECONDS <= time.time() - int(found["time"]) <= self._settings.max_age_seconds:
             raise unauthorized("the signed identity has expired or is not valid yet. Check the hosts' clocks")
-        # A route with strip_path removes the beginning of the path.
-        same_path = path.startswith("/") and unquote(found["path"]).endswith(path)
+        same_path = path.startswith("/") and unquote(found["path"]) in (prefix + path for prefix in self._prefixes)
         if not same_path or found["method"] != method or values.get(EDGE_REQUEST_ID, found["id"]) != found["id"]:
             raise unauthorized("the signed identity belongs to a different request")
         return Caller(found["consumer"], ranges_of(found["tenants"]), subject_of(found["subject"]))

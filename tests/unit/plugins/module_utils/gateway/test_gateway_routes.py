@@ -695,6 +695,7 @@ def test_consumers_are_read_without_their_keys():
         ({}, {"tenants": ["150-160"]}, "Tenant 150 is assigned to both billing and portal."),
         ({"tenants": [42, 42]}, {}, "Tenant 42 is assigned to billing twice."),
         ({"tenants": ["9-2"]}, {}, "'9-2' is not a valid tenant ID or range."),
+        ({"tenants": [*range(1000, 1399), 100000]}, {}, "has 2001 characters with commas, but the limit is 2000."),
         ({"tenants": [0]}, {}, "0 is not a valid tenant ID"),
         ({"requests_per_minute": 0}, {}, "requests_per_minute is 0."),
         ({"routes": ["taks"]}, {}, "The consumer billing refers to the undefined route taks."),
