@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import json
 import random
 from collections import defaultdict, deque
@@ -10,7 +9,7 @@ from types import SimpleNamespace
 
 import pytest
 from amqp import Message
-from amqp.exceptions import AccessRefused, NotFound
+from amqp.exceptions import NotFound
 
 from sutazai_runtime.core.routing import IN_ORDER
 from sutazai_runtime.worker.backlog import Partition
@@ -26,7 +25,7 @@ class Broker:
 
     def __init__(self, *queues):
         self.ready = {name: deque() for name in queues}
-        self.full, self.unbound, self.forbidden, self.dead = set(), set(), set(), []
+        self.full, self.unbound, self.dead = set(), set(), []
         self.unacknowledged = {}
         self.reset()
 
@@ -76,8 +75,6 @@ class Broker:
         return SimpleNamespace(queue=queue, message_count=len(self.ready[queue]))
 
     def basic_consume(self, queue, _tag, callback):
-        if queue in self.forbidden:
-            raise AccessRefused()
         self.consumers[queue] = callback
 
     def basic_ack(self, tag):
@@ -105,7 +102,7 @@ class Platform:
     """A task runs until the test finishes it."""
 
     def __init__(self, queues=(MAIN, FIRST, SECOND)):
-        self.broker, self.now, self.forbidden = Broker(*queues), 0.0, set()
+        self.broker, self.now = Broker(*queues), 0.0
         self.submitted, self.results, self.stalled = [], [], set()
         self.restart()
 
@@ -116,7 +113,7 @@ class Platform:
         def parse(message, queue):
             return delivery_of(message, queue, self.now, 10)
 
-        self.partition = Partition(MAIN, self.broker, WINDOW, parse, lambda: self.now, self.forbidden)
+        self.partition = Partition(MAIN, self.broker, WINDOW, parse, lambda: self.now, use_backlogs=True)
         self.partition.open()
 
     def submit(self, tenant, agent="a", count=1):
@@ -262,14 +259,19 @@ def test_tasks_run_without_backlog_queues():
     platform.assert_all_finished_in_order()
 
 
-def test_tasks_run_without_permission_for_the_backlog_queues(platform):
-    platform.broker.forbidden = {FIRST, SECOND}
+def test_a_worker_reconnects_if_a_backlog_queue_delivers_to_another_worker(platform):
+    platform.submit(1)
+    platform.run(1)
+    del platform.broker.consumers[FIRST]
+    with pytest.raises(TimeoutError, match=FIRST):
+        platform.run(seconds=1)
+    assert not platform.running
+
+
+def test_a_slow_task_in_a_backlog_queue_causes_no_reconnect(platform):
     platform.submit(1, count=10)
-    with contextlib.suppress(AccessRefused):
-        platform.run()
-    platform.restart()
-    platform.run(finish=True)
-    platform.assert_all_finished_in_order()
+    platform.run(seconds=1)
+    assert platform.tenants_running() == [1]
 
 
 @pytest.mark.parametrize("seed", range(15))

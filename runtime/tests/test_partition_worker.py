@@ -153,6 +153,22 @@ def test_another_tenant_passes_a_backlog_which_keeps_its_order_after_a_crash(
     assert state.first_of(task_answer(erased)) is None
 
 
+@pytest.mark.parametrize(
+    "restriction", [{"read": r"^ai\.tasks\.\d+$|pidbox"}, {"write": "pidbox"}], ids=["read", "write"]
+)
+def test_tasks_run_without_permission_for_the_backlog_queues(
+    app, state, variables, topology, broker_settings, tmp_path, restriction
+):
+    password = broker_settings.password_file.read_text()
+    topology.put("/users/narrow", json={"password": password, "tags": ""}).raise_for_status()
+    permissions = {"configure": ".*", "read": ".*", "write": ".*", **restriction}
+    topology.put("/permissions/%2F/narrow", json=permissions).raise_for_status()
+    tasks = [send(app, f"agent-{number}") for number in range(20)]
+    narrow = {"SUTAZAI_RABBITMQ_USERNAME": "narrow", "SUTAZAI_TASKS_DELIVERIES": "2"}
+    with partition_worker(tmp_path, {**variables, **narrow}, *partition_names()):
+        assert {answer["status"] for answer in answered(state, *tasks)} == {"done"}
+
+
 def test_a_worker_that_is_told_to_stop_finishes_what_it_has_begun(
     app, state, variables, model_server, broker_settings, tmp_path
 ):

@@ -34,6 +34,8 @@ SLOW_SECONDS = 0.1
 STANDBY_SECONDS = 5.0
 # After RabbitMQ has rejected a copy.
 RETRY_SECONDS = 1.0
+# How long a backlog queue may withhold a confirmed message from a worker that holds none of its tasks.
+RETURN_SECONDS = 10.0
 # Identifies a copy or a marker: the channel that published it, and its number on that channel.
 COPY_HEADER = "sutazai_copy"
 # The AMQP type of a message without a task.
@@ -52,6 +54,7 @@ class Backlog:
     confirmed: int = 0
     received: int = 0
     closing: int = 0  # the marker that was published when the queue was empty
+    missing_since: float | None = None
     retry_at: float = 0.0  # set once RabbitMQ has rejected a message
 
     @property
@@ -77,8 +80,7 @@ class Partition:
     window: int
     parse: Callable[[Any, str], Delivery]
     clock: Callable[[], float]
-    #: Partitions whose backlog queues this worker has no permission for. The set outlives the connection.
-    forbidden: set[str]
+    use_backlogs: bool
     #: Whether this worker is the active consumer. RabbitMQ shows that only by delivering a message.
     here: bool = False
     _held: dict[Delivery, Receipt] = field(default_factory=dict)  # in the order of their arrival
@@ -154,8 +156,8 @@ class Partition:
 
     def _delivered(self, backlog: Backlog | None, message: Any) -> None:
         self.here, number = True, self._number_of(message)
-        if backlog and number:
-            backlog.received = number
+        if backlog:
+            backlog.received, backlog.missing_since = number or backlog.received, None
         if message.properties.get("type") == MARKER:
             self._channel.basic_ack(message.delivery_tag)
         elif backlog and (started := self._awaited.pop(number, None)):
@@ -191,7 +193,7 @@ class Partition:
     def _find_backlogs(self) -> list[str]:
         """rabbitmq_topology numbers the backlog queues from 0."""
         names: list[str] = []
-        if self.name not in self.forbidden:
+        if self.use_backlogs:
             with self.connection.channel() as channel:
                 for number in itertools.count():
                     try:
@@ -207,18 +209,14 @@ class Partition:
         if not self._backlogs:
             log.warning("the queue %s has no backlog queues, so one tenant's backlog delays other tenants", self.name)
         for backlog in self._backlogs:
-            try:
-                self._channel.basic_consume(backlog.name, backlog.name, callback=partial(self._delivered, backlog))
-            except AccessRefused:
-                log.error("cannot consume %s. Give the workers' RabbitMQ user read permission for it", backlog.name)
-                self.forbidden.add(self.name)
-                raise
+            self._channel.basic_consume(backlog.name, backlog.name, callback=partial(self._delivered, backlog))
 
     # Moving --------------------------------------------------------------------------------------
 
     def move(self) -> None:
         """Releases empty backlog queues, assigns a free one, and publishes the next copies."""
         for backlog in self._backlogs or ():
+            self._check_deliveries(backlog)
             if backlog.retry_at and (backlog.unconfirmed or self.clock() < backlog.retry_at):
                 continue
             if not backlog.confirmed:
@@ -231,6 +229,15 @@ class Partition:
             elif self.full and self._is_empty(backlog):
                 backlog.tenant = self._blocking_tenant()
                 self._copy(backlog)
+
+    def _check_deliveries(self, backlog: Backlog) -> None:
+        """After a network fault, another worker can be the backlog queue's active consumer. Reconnecting passes the partition on to that worker."""
+        if backlog.received >= backlog.confirmed or any(each.queue == backlog.name for each in self._held):
+            backlog.missing_since = None
+        elif backlog.missing_since is None:
+            backlog.missing_since = self.clock()
+        elif self.clock() - backlog.missing_since > RETURN_SECONDS:
+            raise TimeoutError(f"the backlog queue {backlog.name} has delivered nothing for {RETURN_SECONDS:g} s")
 
     def _is_empty(self, backlog: Backlog) -> bool:
         arrived = not backlog.unconfirmed and backlog.received >= backlog.confirmed

@@ -99,7 +99,7 @@ class Worker(BrokerConnection):
         self._window = max(1, min(most, HELD_SECONDS // self._limit_seconds))
         self._overdue_seconds = HELD_SECONDS - self._window * self._limit_seconds
         self._partitions: list[Partition] = []
-        self._forbidden: set[str] = set()
+        self._use_backlogs = True
         # Until the result is stored. A task stays here when the connection is lost, so that its redelivery waits for it.
         self._started: dict[Key, Delivery] = {}
         self._found: deque[tuple[Delivery, Outcome]] = deque()  # appended by the tasks' threads
@@ -124,7 +124,7 @@ class Worker(BrokerConnection):
             return delivery_of(message, queue, time.monotonic(), self._settings.deliveries)
 
         for queue in self._queues:
-            partition = Partition(queue, connection, self._window, parse, time.monotonic, self._forbidden)
+            partition = Partition(queue, connection, self._window, parse, time.monotonic, self._use_backlogs)
             partition.open()
             self._partitions.append(partition)
         self._recorder.opened(connection)
@@ -135,6 +135,14 @@ class Worker(BrokerConnection):
         """RabbitMQ redelivers all unacknowledged tasks."""
         self._recorder.closed()
         self._settled, self._partitions = Settled(), []
+
+    def refused(self, error: Exception) -> None:
+        """Stops using all backlog queues, because each further reconnect would count as a delivery of the prefetched tasks."""
+        self._use_backlogs = False
+        log.error(
+            "tenants are not isolated until this worker restarts. Let its RabbitMQ user read and publish to the backlog queues: %s",
+            error,
+        )
 
     def unreachable(self, error: Exception) -> None:
         self.worked()

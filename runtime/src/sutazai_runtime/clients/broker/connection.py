@@ -14,7 +14,7 @@ import threading
 import time
 from typing import Any
 
-from amqp.exceptions import AMQPError
+from amqp.exceptions import AccessRefused, AMQPError
 from celery import Celery
 from kombu.exceptions import OperationalError
 
@@ -53,6 +53,9 @@ class BrokerConnection:
 
     def closed(self) -> None:
         """The connection is gone, and with it whatever the broker hasn't confirmed."""
+
+    def refused(self, error: Exception) -> None:
+        """The user lacks a permission. The connection is closed next."""
 
     def unreachable(self, error: Exception) -> None:
         """No node can be connected to now."""
@@ -96,6 +99,9 @@ class BrokerConnection:
             self.opened(connection)
             self._serve(connection.connection)
             connection.close()
+        except AccessRefused as error:
+            self.refused(error)
+            raise
         finally:
             self.closed()
             connection.collect()
