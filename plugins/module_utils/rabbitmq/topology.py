@@ -545,10 +545,13 @@ def hash_conflicts(
                 "bindings receive some of the messages. Remove the bindings when their queues are empty, or set "
                 "`partitions` to the existing number of queues"
             )
+        # A partition's oldest tasks can be in its backlog queues.
         waiting = sorted(
-            binding.destination
-            for binding in wanted
-            if (queues.get((vhost, binding.destination)) or {}).get("messages")
+            queue
+            for (its_vhost, queue), found in queues.items()
+            if its_vhost == vhost
+            and found.get("messages")
+            and (queue in weights or re.sub(r"\.backlog\.\d+$", "", queue) in weights)
         )
         if bound and waiting and weights.keys() - {each["destination"] for each in bound}:
             conflicts.append(

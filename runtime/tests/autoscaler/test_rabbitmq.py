@@ -13,7 +13,7 @@ from urllib.parse import urlsplit, urlunsplit
 import pytest
 
 from sutazai_runtime.autoscaler.decision import Missing, Reading
-from sutazai_runtime.autoscaler.rabbitmq import RabbitMQ, queue_length
+from sutazai_runtime.autoscaler.rabbitmq import RabbitMQ, queue_length, queue_seconds
 from sutazai_runtime.clients.http import Refused, Unreachable
 
 NOW = 1000.0
@@ -158,3 +158,13 @@ def test_a_real_broker_is_understood(broker, tmp_path):
     finally:
         for name in kinds:
             api.request("DELETE", f"/api/queues/%2F/{name}")
+
+
+@pytest.mark.parametrize(("acknowledged", "seconds"), [(103, 400), (100, 1000), (90, 1000)])
+def test_tasks_that_move_to_a_backlog_queue_do_not_count_as_completed(acknowledged, seconds):
+    def queue(name, ready, acknowledged, published):
+        stats = {"ack_details": {"rate": acknowledged}, "publish_details": {"rate": published}}
+        return {"name": name, "messages_ready": ready, "message_stats": stats}
+
+    queues = [queue("ai.tasks.0", 0, acknowledged, 103), queue("ai.tasks.0.backlog.0", 2000, 2, 100)]
+    assert queue_seconds(queues, ["ai.tasks.*"], 0, workers=1).total == seconds

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import re
 from collections.abc import Mapping, Sequence
 from fnmatch import fnmatchcase
 from typing import Any
@@ -15,7 +16,9 @@ from sutazai_runtime.core.tls import Tls
 #: Messages are counted without collecting the statistics of rates, which cost the broker much more.
 TOTALS = "disable_stats=true&enable_queue_totals=true"
 #: What only the statistics know: how many messages have been acknowledged each second, in the last five and in the last minute.
-RATES = "columns=name,state,messages_ready,message_stats.ack_details&msg_rates_age=60&msg_rates_incr=5"
+RATES = "columns=name,state,messages_ready,message_stats.ack_details,message_stats.publish_details&msg_rates_age=60&msg_rates_incr=5"
+#: The names that core.partitioning.backlog_name returns.
+BACKLOG = re.compile(r"\.backlog\.\d+$")
 #: Three nodes that swallow all packets shall not cost the lock.
 TIMEOUT_SECONDS = 3.0
 
@@ -80,16 +83,21 @@ def queue_seconds(document: Any, wanted: Sequence[str], at: float, workers: int)
     waiting, found = queue_length(document, wanted, at), _matching(document, wanted)
     if isinstance(waiting, Missing) or isinstance(found, Missing) or not waiting.total:
         return waiting
-    speed = max(sum(_speed(queue, name) for queue in found.values()) for name in ("rate", "avg_rate"))
+    speed = max(_speed(found, name) for name in ("rate", "avg_rate"))
     if not speed:
         return Missing("no task was completed in the last minute, so the wait time cannot be estimated")
     return Reading(waiting.total / speed * workers, at)
 
 
-def _speed(queue: Mapping[str, Any], name: str) -> float:
-    """A queue that nothing has happened to has no statistics."""
-    rates = (queue.get("message_stats") or {}).get("ack_details") or {}
-    return float(rates.get(name) or 0)
+def _speed(queues: Mapping[str, Mapping[str, Any]], name: str) -> float:
+    """Completed tasks per second. A task that moves to a backlog queue is acknowledged in its partition without being completed."""
+
+    def rate(details: str, of_backlogs: bool) -> float:
+        chosen = (queue for key, queue in queues.items() if bool(BACKLOG.search(key)) == of_backlogs)
+        # An idle queue has no statistics.
+        return sum(float(((queue.get("message_stats") or {}).get(details) or {}).get(name) or 0) for queue in chosen)
+
+    return rate("ack_details", True) + max(0.0, rate("ack_details", False) - rate("publish_details", True))
 
 
 def _matching(document: Any, wanted: Sequence[str]) -> dict[str, dict[str, Any]] | Missing:

@@ -200,6 +200,13 @@ def test_bindings_of_a_hash_exchange_do_not_change_while_messages_wait():
     assert "there are still messages in ai.tasks.3" in conflict
 
 
+def test_bindings_of_a_hash_exchange_do_not_change_while_a_backlog_queue_has_messages():
+    live = built(partitions=[partitioned()])
+    find(live["queues"], "ai.tasks.3.backlog.1")["messages"] = 5
+    (conflict,) = planned(live, partitions=[partitioned(partitions=12)]).conflicts
+    assert "there are still messages in ai.tasks.3.backlog.1" in conflict
+
+
 def test_an_interrupted_first_run_is_finished():
     first = planned(nothing(), partitions=[partitioned()])
     live = applied(nothing(), first.changes[:20])
