@@ -2,20 +2,25 @@
 
 from __future__ import annotations
 
+import asyncio
 import contextlib
 import json
 import time
 import uuid
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
+from types import SimpleNamespace
 from typing import Any
+from unittest.mock import MagicMock, Mock
 
 import httpx
 import pytest
+from celery import Celery
 from redis import Redis
 from servers_here import agent, environment, messages_in, partition_worker, wait_for, worker
 from test_history_servers import Database, database, row, writer  # noqa: F401 (a fixture)
 
+from sutazai_runtime.agent.service import QueueService
 from sutazai_runtime.clients.broker.app import connected, create_app
 from sutazai_runtime.clients.broker.recorder import message_with
 from sutazai_runtime.clients.erasure import dead_letters
@@ -27,6 +32,7 @@ from sutazai_runtime.clients.memory.chroma import Record
 from sutazai_runtime.clients.memory.passages import STORED_AT, Memory, collection_name
 from sutazai_runtime.clients.memory.shards import COPY, shards_of
 from sutazai_runtime.clients.state import State, agent_state, connect, task_answer, task_pieces
+from sutazai_runtime.clients.task_keys import TaskKeys
 from sutazai_runtime.core.partitioning import partition_names
 from sutazai_runtime.core.routing import IN_ORDER, TaskSettings
 from sutazai_runtime.core.settings import MemorySettings
@@ -34,6 +40,7 @@ from sutazai_runtime.schemas.erasure import CannotErase, Scope
 from sutazai_runtime.schemas.memory import StoreRequest
 from sutazai_runtime.schemas.task import TaskRequest
 from sutazai_runtime.worker import erasure
+from sutazai_runtime.worker.answers import Answer, write_one
 from tests.integration import chroma_servers, redis_servers
 
 DEAD = "dead-letters"
@@ -196,7 +203,43 @@ def test_a_task_that_ran_during_an_erasure_deletes_what_it_stored(state, shards)
     assert "while-running" not in in_memory(shards) + in_redis(state)
     undated = Submission(task_id, request, None, "updates:answers:waiting")
     assert drop_erased(state, None, [undated]) == {undated}
-    assert state.first_of(task_answer(task_id, 910))["erased"] is True
+    assert state.first_of(task_answer(task_id, 910)) is None, "a later task would take the notice as its result"
+
+
+@pytest.mark.parametrize("old_text", ["later-text", "erased-text"])
+def test_a_later_task_with_the_same_id_keeps_its_result_and_passages(state, shards, old_text):
+    backend, now, task_id = EchoBackend(memory=Memory(shards)), time.time(), str(uuid.uuid4())
+    old, new = (
+        StoreRequest(tenant_id=911, agent_id="a", task_id=task_id, passages=[{"text": text}])
+        for text in (old_text, "later-text")
+    )
+    mark(state, Scope(tenant_id=911, task_id=task_id), now - 5)
+    for request, submitted_at in ((new, now), (old, now - 10)):
+        write_one(state, Answer(TaskKeys(task_id, 911, submitted_at=submitted_at), answered(backend, request), ""))
+    assert drop_erased(state, backend.memory, [Submission(task_id, old, now - 10, "updates:answers:waiting")])
+    assert state.first_of(task_answer(task_id, 911))["request"] == new.digest()
+    assert [text in in_memory(shards) for text in ("later-text", "erased-text")] == [True, False]
+
+
+def test_only_a_client_that_waited_before_the_erasure_gets_the_notice(state, redis_settings):
+    async def run():
+        service = QueueService(Celery(set_as_current=False), lambda: State(connect(redis_settings)), 60, 10)
+        service._publisher = Mock()
+        notifications = service._listen()
+        await asyncio.to_thread(wait_for, lambda: notifications.listening, "the agent does not listen")
+        earlier = asyncio.create_task(service.wait("reused", 912, 120))
+        await asyncio.sleep(0)
+        mark(state, Scope(tenant_id=912), time.time())
+        later = asyncio.create_task(service.wait("reused", 912, 120))
+        await asyncio.sleep(0)
+        request = TaskRequest(tenant_id=912, agent_id="a", prompt="Why?")
+        drop_erased(state, None, [Submission("reused", request, 1.0, notifications.channel)])
+        assert (await earlier)["erased"] is True
+        write_one(state, Answer(TaskKeys("reused", 912), {"status": "done"}, notifications.channel))
+        assert await later == {"status": "done"}
+        await service.close()
+
+    asyncio.run(run())
 
 
 def store_as_released(state: State, tenant: int, agent_id: str, prompt: str) -> str:
@@ -303,6 +346,18 @@ def test_dead_letters_that_cannot_be_read_are_not_reported_as_erased(app, topolo
             dead_letters.erase_dead_letters(app, DEAD, "history", scope)
     topology.put("/permissions/%2F/narrow", json={"configure": "^celery.*", "write": "^$", "read": f"^{DEAD}$"})
     assert dead_letters.erase_dead_letters(narrow, DEAD, "history", scope) == 1
+
+
+def test_the_zero_counts_of_an_unresponsive_queue_are_not_trusted(monkeypatch):
+    connected_to = MagicMock()
+    channel = connected_to().__enter__().channel().__enter__()
+    channel.queue_declare.return_value = SimpleNamespace(message_count=0, consumer_count=0)
+    channel.basic_get.return_value = None
+    channel.connection.drain_events.side_effect = TimeoutError
+    monkeypatch.setattr(dead_letters, "connected", connected_to)
+    monkeypatch.setattr(dead_letters, "READERS_SECONDS", 0)
+    with pytest.raises(CannotErase, match="does not respond"):
+        dead_letters.erase_dead_letters(None, DEAD, "history", Scope(tenant_id=951))
 
 
 def test_the_report_names_absent_and_failed_stores(state, monkeypatch):

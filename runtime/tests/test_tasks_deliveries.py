@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import pytest
 from celery import Celery, Task
 from celery.app.trace import build_tracer
+from redis.exceptions import RedisError
 
 from sutazai_runtime.clients.broker.app import configuration
+from sutazai_runtime.clients.erasure import marks
 from sutazai_runtime.core.routing import UNORDERED, TaskSettings
 from sutazai_runtime.worker import tasks
 from sutazai_runtime.worker.tasks import limit_deliveries
@@ -78,3 +81,41 @@ def test_an_erased_task_is_acknowledged_instead_of_given_up(monkeypatch):
     assert (
         build_tracer(UNORDERED, app.tasks[UNORDERED], app=app)("task", (), arguments, request).info.state == "IGNORED"
     )
+
+
+@pytest.fixture
+def published(monkeypatch):
+    """The app with the platform's tasks, and the mock that gets its messages. Redis is down."""
+    app, publish = Celery("tests", set_as_current=False, broker="memory://"), Mock()
+    monkeypatch.setattr("kombu.Producer.publish", publish)
+    state = Mock(**{"run_all.side_effect": RedisError, "first_of_all.side_effect": RedisError})
+    tasks.register(app, SETTINGS, SimpleNamespace(state=state, backend=SimpleNamespace(memory=None)))
+    return app, publish
+
+
+def attempt(app: Celery, retries: int, **headers: object) -> str:
+    arguments = {"tenant_id": 42, "agent_id": "agent-1", "prompt": "passport"}
+    request = {"id": "task", "retries": retries, "delivery_info": {"exchange": "", "routing_key": "q"}, **headers}
+    info = build_tracer(UNORDERED, app.tasks[UNORDERED], app=app)("task", (), arguments, request).info
+    return info.state if info else "SUCCESS"
+
+
+def test_no_header_repeats_the_prompt(published):
+    app, publish = published
+    assert attempt(app, 0) == "RETRY"
+    app.send_task(UNORDERED, kwargs={"prompt": "passport"})
+    assert ["passport" in str(call.kwargs["headers"]) for call in publish.call_args_list] == [False, False]
+
+
+def test_an_erased_task_is_no_dead_letter_if_its_data_cannot_be_deleted(published, monkeypatch):
+    app, publish = published
+    with monkeypatch.context() as patch:
+        patch.setattr(marks, "_erased_until", lambda _state, _tasks: [1.0])
+        assert attempt(app, 0) == "SUCCESS"
+        headers = publish.call_args.kwargs["headers"]
+        assert (headers["retries"], headers[tasks.ERASED_HEADER]) == (1, True)
+        publish.side_effect = OSError
+        assert attempt(app, 0) == "SUCCESS"
+    publish.reset_mock()
+    assert attempt(app, SETTINGS.retries, **{tasks.ERASED_HEADER: True}) == "SUCCESS"
+    publish.assert_not_called()

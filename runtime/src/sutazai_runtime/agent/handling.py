@@ -10,6 +10,7 @@ from typing import Any
 from sutazai_runtime.agent.reasons import public_reason
 from sutazai_runtime.agent.service import Answer, NotTaken, Overloaded, Service
 from sutazai_runtime.core.errors import client_error_of
+from sutazai_runtime.schemas.history import SUBMITTED_AT
 from sutazai_runtime.schemas.task import TaskRequest
 
 
@@ -29,8 +30,8 @@ class Busy(Problem):
     """Nothing is broken: there is too much to do."""
 
 
-# What an answer has for the platform alone: the digest of its request, and whose it is.
-INTERNAL = ("request", "tenant", "agent")
+# What an answer has for the platform alone: the digest of its request, whose it is, and when it was submitted.
+INTERNAL = ("request", "tenant", "agent", SUBMITTED_AT)
 
 
 @dataclass(frozen=True)

@@ -7,6 +7,7 @@ import contextlib
 import contextvars
 import json
 import logging
+import math
 import threading
 import time
 from collections import OrderedDict
@@ -21,6 +22,7 @@ from redis.exceptions import RedisError
 from sutazai_runtime.agent.notifications import Notifications
 from sutazai_runtime.clients.broker.app import CannotPublish
 from sutazai_runtime.clients.broker.publisher import NotConfirmed, Publisher, Rejected
+from sutazai_runtime.clients.erasure.marks import UNTIL
 from sutazai_runtime.clients.inference import answered, failed
 from sutazai_runtime.clients.results import delete_results, pieces_of, result_of, results_of, tenants_of
 from sutazai_runtime.clients.state import PIECES, State
@@ -109,7 +111,8 @@ class QueueService:
         self._readers = ThreadPoolExecutor(READERS, "answers")
         self._state: State | None = None
         self._lock = threading.Lock()
-        self._waiting: dict[TaskKeys, list[asyncio.Future[Answer]]] = {}
+        # With the time at which each began to wait.
+        self._waiting: dict[TaskKeys, dict[asyncio.Future[Answer], float]] = {}
         # By the Redis keys that notifications name.
         self._early: OrderedDict[str, str] = OrderedDict()
         self._followed: dict[str, asyncio.Queue[tuple[str, int, str]]] = {}
@@ -195,13 +198,18 @@ class QueueService:
             self._early.popitem(last=False)
 
     def _answer(self, keys: TaskKeys, answer: Answer) -> None:
-        for future in self._waiting.pop(keys, []):
-            if not future.done():
-                future.set_result(answer)
+        waiting = self._waiting.pop(keys, {})
+        # The notice of an erased task is not for a later submission with the same ID.
+        if later := {future: since for future, since in waiting.items() if since > answer.get(UNTIL, math.inf)}:
+            self._waiting[keys] = later
+        for future in waiting:
+            if future not in later and not future.done():
+                future.set_result({name: value for name, value in answer.items() if name != UNTIL})
 
-    async def wait(self, task_id: str, tenant: int, seconds: float) -> Answer | None:
+    async def wait(self, task_id: str, tenant: int, seconds: float, since: float | None = None) -> Answer | None:
+        """`since` is the time of the first call, for a caller that waits repeatedly."""
         keys, future = TaskKeys(task_id, tenant), asyncio.get_running_loop().create_future()
-        self._waiting.setdefault(keys, []).append(future)
+        self._waiting.setdefault(keys, {})[future] = since or time.time()
         if keys.answer in self._early:
             self._told(keys.answer, self._early.pop(keys.answer))
         elif keys.shared_answer in self._early:
@@ -215,9 +223,8 @@ class QueueService:
             return None
         finally:
             # Who goes is looked for no more.
-            others = self._waiting.get(keys, [])
-            if future in others:
-                others.remove(future)
+            others = self._waiting.get(keys, {})
+            others.pop(future, None)
             if not others:
                 self._waiting.pop(keys, None)
 

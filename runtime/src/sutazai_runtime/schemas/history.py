@@ -16,6 +16,9 @@ from sutazai_runtime.schemas.task import TaskRequest
 
 Row = dict[str, Any]
 
+# A field of the results in Redis, but not of rows. It tells apart the submissions of one task ID.
+SUBMITTED_AT = "submitted_at"
+
 # RabbitMQ refuses messages above 16 MiB.
 LARGEST_ROW = 8 << 20
 LARGEST_MESSAGE = 1 << 20
@@ -48,6 +51,7 @@ def row_of(task_id: str, request: TaskRequest, answer: Mapping[str, Any], tracep
         return None
     if answer.get("request") != request.digest():
         return None
+    answer = {key: value for key, value in answer.items() if key != SUBMITTED_AT}
     row: dict[str, Any] = {
         **({"traceparent": traceparent} if traceparent else {}),
         "task_id": known_by,

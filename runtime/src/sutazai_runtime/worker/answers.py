@@ -13,6 +13,7 @@ from redis.exceptions import ResponseError
 from sutazai_runtime.clients.sentinel import SentinelClient
 from sutazai_runtime.clients.state import State, again_after_a_move, first_command, ttl_of
 from sutazai_runtime.clients.task_keys import TaskKeys
+from sutazai_runtime.schemas.history import SUBMITTED_AT
 
 Commands = list[list[Any]]
 
@@ -30,7 +31,8 @@ class Answer:
     is_last_task: bool = False  # whether to note the task in the AI agent's state
 
     def command(self, channel: str) -> list[Any]:
-        return first_command(self.keys.answer if self.keys.scoped else self.keys.shared_answer, self.value, channel)
+        value = {SUBMITTED_AT: self.keys.submitted_at, **self.value} if self.keys.submitted_at else self.value
+        return first_command(self.keys.answer if self.keys.scoped else self.keys.shared_answer, value, channel)
 
 
 @dataclass(frozen=True)

@@ -17,7 +17,7 @@ from redis.exceptions import RedisError
 
 from sutazai_runtime.clients import state as shared
 from sutazai_runtime.clients.broker.recorder import record_now
-from sutazai_runtime.clients.erasure.marks import Submission, drop_erased
+from sutazai_runtime.clients.erasure.marks import CleanupFailed, Submission, drop_erased
 from sutazai_runtime.clients.inference import answered, backend_of, failed
 from sutazai_runtime.clients.memory.passages import memory_of
 from sutazai_runtime.clients.results import results_of
@@ -35,6 +35,8 @@ from sutazai_runtime.schemas.task import Backend, TaskRequest
 from sutazai_runtime.worker.answers import Answer, write_one
 
 log = get_task_logger(__name__)
+# On a retry that only deletes the data of an erased task.
+ERASED_HEADER = "sutazai_erased"
 # Each by an argument that the others don't have.
 KINDS: dict[str, type[TaskRequest]] = {
     "chat": ChatRequest,
@@ -120,14 +122,37 @@ def register(app: Celery, settings: TaskSettings, tools: Tools) -> None:
         retry_jitter = True
 
         def drop_if_erased(self, task_id: str, request: TaskRequest) -> bool:
-            """Whether the task was erased. Then it must leave no result, history row, retry or dead letter."""
+            """Whether the task was erased. Then it must leave no result, history row or dead letter."""
             submitted_at = TaskKeys.of(task_id, self.request, request).submitted_at
             submission = Submission(task_id, request, submitted_at, who_waits(self.request))
-            self.request.erased = bool(drop_erased(tools.state, tools.backend.memory, [submission]))
+            try:
+                self.request.erased = bool(drop_erased(tools.state, tools.backend.memory, [submission]))
+            except Exception as error:
+                if not (isinstance(error, CleanupFailed) or self.request.get(ERASED_HEADER)):
+                    raise
+                self.request.erased = True
+                self.clean_up_later(error)
             return bool(self.request.erased)
+
+        def clean_up_later(self, error: Exception) -> None:
+            """Celery's `retry` would make a dead letter after the last attempt, or if it cannot publish."""
+            request = self.request
+            if request.retries < settings.retries:
+                # Celery, kombu, amqp and the sockets below have an exception each.
+                with contextlib.suppress(Exception):
+                    self.signature_from_request(
+                        retries=request.retries + 1,
+                        countdown=min(2**request.retries, settings.longest_pause_seconds),
+                        headers={**(request.headers or {}), ERASED_HEADER: True},
+                    ).apply_async()
+                    return
+            log.error("the erased task %s may have left data. Repeat the erasure: %r", request.id, error)
 
         def on_failure(self, exc: Exception, task_id: str, args: object, kwargs: dict[str, Any], einfo: object) -> None:
             request = request_of(kwargs)
+            with contextlib.suppress(RedisError):
+                if self.drop_if_erased(task_id, request):
+                    return
             keys = TaskKeys.of(task_id, self.request, request)
             answer = write_one(tools.state, Answer(keys, failed(request, reason_of(exc)), who_waits(self.request)))
             try:
@@ -146,19 +171,23 @@ def register(app: Celery, settings: TaskSettings, tools: Tools) -> None:
             pieces = Pieces(tools.state, task_id, channel, keys.tenant if keys.scoped else None)
             earlier = results_of(tools.state, [keys]).get(keys)
             try:
-                with contextlib.closing(pieces):
-                    value = earlier or answered(tools.backend, request, pieces.add)
-            except InvalidRequest as error:
-                # The Celery task succeeds, so that a client's mistake leaves no dead letter.
-                value = failed(request, reason_of(error))
+                try:
+                    with contextlib.closing(pieces):
+                        value = earlier or answered(tools.backend, request, pieces.add)
+                except InvalidRequest as error:
+                    # The Celery task succeeds, so that a client's mistake leaves no dead letter.
+                    value = failed(request, reason_of(error))
+                # Otherwise a later task with the same ID could take this result. If Redis is down, `write_one` waits for it.
+                with contextlib.suppress(RedisError):
+                    if task.drop_if_erased(task_id, request):
+                        return
+                answer = write_one(tools.state, Answer(keys, value, channel, is_last_task=not earlier))
+                if not task.drop_if_erased(task_id, request):
+                    # If this fails, the task is retried and finds its result.
+                    tools.record(app, task_id, request, answer)
             except Exception:
-                if task.drop_if_erased(task_id, request):
-                    return
-                raise
-            answer = write_one(tools.state, Answer(keys, value, channel, is_last_task=not earlier))
-            if not task.drop_if_erased(task_id, request):
-                # If this fails, the task is retried and finds its result.
-                tools.record(app, task_id, request, answer)
+                if not task.drop_if_erased(task_id, request):
+                    raise
 
     for name in (IN_ORDER, UNORDERED):
         app.task(infer, base=Inference, bind=True, name=name, shared=False)

@@ -12,13 +12,14 @@ from typing import Any
 
 from amqp.exceptions import ChannelError
 from celery import Celery
+from celery.signals import before_task_publish
 from kombu.entity import Exchange, Queue
 from opentelemetry.trace import SpanKind
 
 from sutazai_runtime.clients.broker import transport
 from sutazai_runtime.clients.task_keys import SUBMITTED_HEADER
 from sutazai_runtime.core import tracing
-from sutazai_runtime.core.routing import EXCHANGE, TaskSettings, checked, destination, unrouted
+from sutazai_runtime.core.routing import EXCHANGE, IN_ORDER, UNORDERED, TaskSettings, checked, destination, unrouted
 from sutazai_runtime.core.settings import BrokerSettings, CannotStart, host_and_port, read_secret
 
 # Between the warning, which a task can answer, and the end of its process.
@@ -36,6 +37,13 @@ CONNECT_SECONDS = 2
 
 class CannotPublish(Exception):
     """The broker has no queue for the task. It was not taken."""
+
+
+@before_task_publish.connect  # type: ignore[untyped-decorator]  # Celery has no types
+def hide_arguments(sender: str, headers: dict[str, Any], **_more: object) -> None:
+    """Celery copies a task's arguments into these headers, also for a retry. Flower stores them, where no erasure reaches them."""
+    if sender in (IN_ORDER, UNORDERED):
+        headers.update(argsrepr="()", kwargsrepr="{...}")
 
 
 def broker_urls(settings: BrokerSettings) -> list[str]:

@@ -41,7 +41,7 @@ def erase_dead_letters(app: Celery, queue: str, history_queue: str, scope: Scope
         try:
             for _ in range(PASSES):
                 with connection.channel() as channel:
-                    unseen, found = _length(channel, queue), 0
+                    unseen, found = max(_length(channel, queue), _ready(channel, queue)), 0
                     for message in _messages(channel, queue, unseen):
                         unseen -= 1
                         found += _erase(connection, message, history_queue, scope)
@@ -88,6 +88,23 @@ def _length(channel: Any, queue: str) -> int:
     raise CannotErase("another program is reading the dead-letter queue. Repeat the request when it has finished")
 
 
+def _ready(channel: Any, queue: str) -> int:
+    """The number of waiting messages. Unlike queue.declare, basic.get fails if the queue does not respond."""
+    if (first := channel.basic_get(queue)) is None:
+        return 0
+    channel.basic_reject(first.delivery_tag, requeue=True)
+    return int(first.delivery_info["message_count"]) + 1
+
+
+def _is_drained(channel: Any, queue: str, own_consumers: int) -> bool:
+    """A quorum queue that is slow or unavailable reports 0 messages and 0 consumers. So a count is valid only if it shows our consumers."""
+    for _ in _attempts(READERS_SECONDS):
+        found = channel.queue_declare(queue, passive=True)
+        if found.consumer_count == own_consumers:
+            return not found.message_count
+    raise CannotErase("the dead-letter queue does not respond, or another program is reading it. Repeat the request")
+
+
 def _messages(channel: Any, queue: str, expected: int) -> Iterator[Any]:
     """Yields the queue's messages, which stay unacknowledged. Adds a consumer for each batch, because basic.get is slow for quorum queues."""
     received: deque[Any] = deque()
@@ -103,7 +120,7 @@ def _messages(channel: Any, queue: str, expected: int) -> Iterator[Any]:
             except TimeoutError:
                 # Fewer messages than expected are either still on their way, or have expired.
                 is_over = seen >= expected or time.monotonic() - heard_at > READERS_SECONDS
-                if is_over and not channel.queue_declare(queue, passive=True).message_count and not received:
+                if is_over and _is_drained(channel, queue, capacity // BATCH) and not received:
                     return
         while received:
             yield received.popleft()

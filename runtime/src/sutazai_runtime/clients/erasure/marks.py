@@ -6,15 +6,19 @@ writer finds the mark and deletes the data itself.
 
 from __future__ import annotations
 
+import json
+import math
 import time
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from sutazai_runtime.clients.results import delete_results
+from redis.exceptions import RedisError
+
 from sutazai_runtime.clients.state import State
 from sutazai_runtime.clients.task_keys import TaskKeys
 from sutazai_runtime.schemas.erasure import Scope
+from sutazai_runtime.schemas.history import SUBMITTED_AT
 from sutazai_runtime.schemas.memory import StoreRequest
 from sutazai_runtime.schemas.task import MemoryStore, TaskRequest
 
@@ -22,14 +26,20 @@ from sutazai_runtime.schemas.task import MemoryStore, TaskRequest
 MARK_SECONDS = 30 * 86_400
 # The assumed age of a message without a submission time.
 UNKNOWN_AGE_SECONDS = 3_600
-# Long enough for a waiting agent to read it. After that, the task ID can be used again.
-NOTICE_SECONDS = 5
+# Published to the waiting agent, but never stored: a later task with the same ID would take it as its result.
 NOTICE = {"status": "failed", "erased": True, "reason": "Erased: the task was erased before it finished"}
+# The notice's field with the time of the mark. The notice does not apply to a client that began to wait later.
+UNTIL = "erased_until"
 
+_PUBLISH = "redis.pcall('PUBLISH', ARGV[1], KEYS[1] .. ' ' .. ARGV[2])"
 # A mark never moves back, whatever the order of concurrent erasures.
 _RAISE = """
 if tonumber(redis.call('GET', KEYS[1]) or '0') < tonumber(ARGV[1]) then redis.call('SET', KEYS[1], ARGV[1], 'EX', ARGV[2]) end
 """
+
+
+class CleanupFailed(RedisError):
+    """A task is erased, but the deletion of its data must be repeated."""
 
 
 class Dated(NamedTuple):
@@ -64,15 +74,20 @@ def mark(state: State, scope: Scope, at: float) -> None:
 
 
 def erased(state: State, tasks: Sequence[Dated]) -> list[bool]:
-    """For each task, whether it is erased. Reads one key per tenant, unless a task is older than its tenant's latest erasure."""
+    """For each task, whether it is erased."""
+    return [bool(until) for until in _erased_until(state, tasks)]
 
-    def marked(wanted: list[tuple[Dated, list[str]]]) -> list[bool]:
+
+def _erased_until(state: State, tasks: Sequence[Dated]) -> list[float]:
+    """For each task, the latest mark that covers it, or 0. Reads one key per tenant, unless a task is older than its tenant's latest erasure."""
+
+    def marked(wanted: list[tuple[Dated, list[str]]]) -> list[float]:
         keys = list({_key(task.tenant, name) for task, names in wanted for name in names})
         times = dict(zip(keys, state.run_all([["GET", key] for key in keys]), strict=True))
-        return [
-            any((at := times[_key(task.tenant, name)]) and task.at <= float(at) for name in names)
-            for task, names in wanted
+        latest = [
+            max((float(times[_key(task.tenant, name)] or 0) for name in names), default=0) for task, names in wanted
         ]
+        return [at if task.at <= at else 0 for (task, _), at in zip(wanted, latest, strict=True)]
 
     older = marked([(task, ["latest"]) for task in tasks])
     return marked(
@@ -86,20 +101,37 @@ def erased(state: State, tasks: Sequence[Dated]) -> list[bool]:
 def drop_erased(state: State, memory: MemoryStore | None, submissions: Sequence[Submission]) -> set[Submission]:
     """Returns the erased tasks. Deletes what they have stored, and notifies the agents that wait for them.
 
-    Call it before a task starts, and again after its result is stored. Acknowledge the returned tasks and do nothing else with them.
+    Call it before a task starts, and before and after its result is stored. Acknowledge the returned tasks and do nothing else with them.
     """
     unknown = time.time() - UNKNOWN_AGE_SECONDS
     dated = [
         Dated(each.request.tenant_id, each.request.agent_id, each.task_id, each.submitted_at or unknown)
         for each in submissions
     ]
-    dropped = {each for each, is_erased in zip(submissions, erased(state, dated), strict=True) if is_erased}
-    for each in dropped:
-        tenant = each.request.tenant_id
-        keys = TaskKeys(each.task_id, tenant)
-        delete_results(state, [keys])
-        if memory and isinstance(each.request, StoreRequest):
-            memory.forget_task(tenant, each.request.agent_id, each.task_id)
-        if each.channel:
-            state.first(keys.answer, {**NOTICE, "tenant": tenant, "agent": ""}, NOTICE_SECONDS, each.channel)
-    return dropped
+    dropped = {each: until for each, until in zip(submissions, _erased_until(state, dated), strict=True) if until}
+    for each, until in dropped.items():
+        try:
+            _clean_up(state, memory, each, until)
+        # Each store's client library has its own exceptions.
+        except Exception as error:
+            raise CleanupFailed(f"cannot delete the data of the erased task {each.task_id}: {error!r}") from error
+    return set(dropped)
+
+
+def _clean_up(state: State, memory: MemoryStore | None, task: Submission, until: float) -> None:
+    """Keeps the result and the passages of a later submission with the same ID."""
+    request, keys = task.request, TaskKeys(task.task_id, task.request.tenant_id)
+    if task.channel:
+        notice = {**NOTICE, "tenant": keys.tenant, "agent": "", UNTIL: until}
+        state.run(["EVAL", _PUBLISH, 1, keys.answer, task.channel, json.dumps(notice)])
+    found = state.first_of_all({key: key for key in (keys.answer, keys.shared_answer)})
+    own = {key: result for key, result in found.items() if key == keys.answer or keys.owns(result)}
+    outdated = [key for key, result in own.items() if result.get(SUBMITTED_AT, 0) <= until]
+    later = next((result for key, result in own.items() if key not in outdated), {})
+    # Pieces first: if Redis fails in between, the shared result still identifies their owner.
+    for names in ([keys.pieces, *([keys.shared_pieces] if keys.shared_answer in own else [])], outdated):
+        state.run_all([["DEL", name] for name in names])
+    if memory and isinstance(request, StoreRequest):
+        # A different request's passage that changed after its result has the erased task's text.
+        kept_until = math.inf if later.get("request") == request.digest() else later.get("answered_at", 0)
+        memory.forget_task(request.tenant_id, request.agent_id, task.task_id, later.get("ids", ()), kept_until)

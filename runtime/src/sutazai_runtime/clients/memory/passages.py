@@ -78,13 +78,16 @@ class Memory:
         while there := self._shards.home(name).collection(name + COPY) or self._shards.find(name):
             there.delete()
 
-    def forget_task(self, tenant_id: int, agent_id: str, task_id: str) -> None:
-        """Deletes the passages that this task stored and no later task replaced."""
+    def forget_task(self, tenant_id: int, agent_id: str, task_id: str, kept: Sequence[str], kept_until: float) -> None:
+        """Deletes the passages that this task stored and no later task replaced, except those of `kept` that were stored up to that time."""
         name = collection_name(tenant_id, agent_id)
         for there in (self._shards.find(name), self._shards.home(name).collection(name + COPY)):
             if there:
                 with contextlib.suppress(Gone):
-                    there.remove(there.ids_with(STORED_BY, task_id))
+                    ids = set(there.ids_with(STORED_BY, task_id))
+                    records = there.records(kept) if kept else {}
+                    stored_at = {key: (record.metadata or {}).get(STORED_AT, 0) for key, record in records.items()}
+                    there.remove(ids - {key for key, at in stored_at.items() if at <= kept_until})
 
 
 def _same_model(there: Collection, model: str) -> None:
