@@ -61,6 +61,8 @@ from sutazai_runtime.worker.scheduling import Key, to_start
 HELD_SECONDS = 1700
 # The connection to the broker waits meanwhile.
 REDIS_SECONDS, REDIS_RETRIES = 2.0, 1
+# An erasure takes longer than this, so faster tasks need no check between running and storing their result.
+ERASURE_SECONDS = 0.25
 REDIS_ERRORS = (RedisError, RedisClusterException, OSError)
 
 log = logging.getLogger("sutazai_runtime.partitions")
@@ -280,16 +282,17 @@ class Worker(BrokerConnection):
         if not self._unwritten:
             return
         began = time.time_ns()
+        results = [each for each, outcome in self._unwritten.items() if outcome.answer and each.request]
+        # A later task with the same ID must not get an erased task's result.
+        erased = self._drop_erased([each for each in results if time.monotonic() - each.began_at > ERASURE_SECONDS])
         written = self._answers.write(
             [
                 Answer(delivery.keys, outcome.answer, delivery.channel, is_last_task=not outcome.dead)
                 for delivery, outcome in self._unwritten.items()
-                if outcome.answer and delivery.keys
+                if outcome.answer and delivery.keys and delivery not in erased
             ]
         )
-        erased = self._drop_erased(
-            [each for each, outcome in self._unwritten.items() if outcome.answer and each.request]
-        )
+        erased += self._drop_erased([each for each in results if each not in erased])
         for delivery, outcome in self._unwritten.items():
             answer = written.earlier.get(delivery.keys, outcome.answer) if delivery.keys and outcome.answer else None
             if delivery in erased:
