@@ -201,9 +201,9 @@ def test_bindings_of_a_hash_exchange_do_not_change_while_messages_wait():
 
 
 def test_bindings_of_a_hash_exchange_do_not_change_while_a_backlog_queue_has_messages():
-    live = built(partitions=[partitioned()])
+    live = built(partitions=[partitioned(backlog_queues=2)])
     find(live["queues"], "ai.tasks.3.backlog.1")["messages"] = 5
-    (conflict,) = planned(live, partitions=[partitioned(partitions=12)]).conflicts
+    (conflict,) = planned(live, partitions=[partitioned(partitions=12, backlog_queues=2)]).conflicts
     assert "there are still messages in ai.tasks.3.backlog.1" in conflict
 
 
