@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 import contextvars
 import logging
+import time
 import uuid
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
@@ -87,8 +88,9 @@ class LimitedQueueService(QueueService):
         holder.add_done_callback(self._holders.discard)
 
     async def _hold(self, task_id: str, tenant: int, lease: str) -> None:
+        since = time.time()
         for _ in range(RENEWALS):
-            if await self.wait(task_id, tenant, RENEW_SECONDS) is not None:
+            if await self.wait(task_id, tenant, RENEW_SECONDS, since) is not None:
                 break
             await self._lease(tenant, lease)
         await self._redis("ZREM", leases_of(tenant), lease)
