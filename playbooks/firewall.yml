@@ -1,7 +1,8 @@
 ---
 # Updates the firewall of every host, or removes it where firewall_enabled is false. Unreachable hosts are reported and skipped. See docs/firewall.md.
 - name: Configure the firewall
-  hosts: all
+  # The old servers of a migration are not part of the platform.
+  hosts: "{{ groups['all'] | reject('in', groups | select('match', 'legacy_') | map('extract', groups) | flatten) | list }}"
   become: true
   gather_facts: false
   any_errors_fatal: true # a host must not join while another host's firewall still blocks it

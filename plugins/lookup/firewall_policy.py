@@ -54,13 +54,17 @@ class LookupModule(LookupBase):
 
         def variable(of: str, name: str, role: str) -> Any:
             scope = given(of)
-            if role and (name not in scope or "{" in str(scope[name])):
+            if name not in scope and not role:
+                return None
+            if name not in scope or "{" in str(scope[name]):  # a value may refer to its role's defaults and variables
+                role = role or name.partition("_")[0]
                 scope = {**self.role_file(role, "defaults"), **scope}
                 if name not in scope or "{" in str(scope[name]):
                     scope = {**scope, **self.role_file(role, "vars")}
-            if name not in scope:
-                return None
-            return self._templar.copy_with_new_env(available_variables=scope).template(scope[name])
+            value = scope.get(name)
+            if name == "agent_environment" and isinstance(value, Mapping):  # other values may need facts
+                value = {key: value[key] for key in value if policy.AGENT_URL.fullmatch(key)}
+            return None if value is None else self._templar.copy_with_new_env(available_variables=scope).template(value)
 
         try:
             platform = policy.Platform(own["groups"], variable)
@@ -70,7 +74,8 @@ class LookupModule(LookupBase):
         except SettingError as error:
             raise AnsibleError(str(error)) from None
         peers = [addresses[0] for name, addresses in platform.addresses.items() if addresses and name != host]
-        return [{"ruleset": rules, "addresses": platform.addresses[host], "peers": peers}]
+        ssh_ports = [str(port) for port in variable(host, "firewall_ssh_ports", "firewall")]
+        return [{"ruleset": rules, "addresses": platform.addresses[host], "peers": peers, "ssh_ports": ssh_ports}]
 
     def role_file(self, role: str, directory: str) -> Mapping[str, Any]:
         path = os.path.join(COLLECTION, "roles", role, directory, "main.yml")

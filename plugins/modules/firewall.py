@@ -33,6 +33,11 @@ options:
         type: list
         elements: str
         required: true
+      ssh_ports:
+        description: The SSH ports that the rules open. The module fails if sshd listens on none of them.
+        type: list
+        elements: int
+        required: true
   state:
     description: V(absent) removes the table, the saved rules and the unit.
     type: str
@@ -94,6 +99,10 @@ def present(module: AnsibleModule, firewall: host.Firewall) -> tuple[list[str], 
         "a rollback is pending": host.PREVIOUS.exists(),
     }
     differences = [text for text, differs in checks.items() if differs]
+    if differences and (ports := firewall.sshd_ports()) and not ports & set(policy["ssh_ports"]):
+        module.fail_json(
+            msg=f"sshd listens on port {min(ports)}, which the rules would block. Add it to firewall_ssh_ports."
+        )
     if differences and not module.check_mode:
         firewall.start_trial(ruleset, seconds)
     return differences, {"before": before, "after": after}
@@ -117,6 +126,7 @@ def main() -> None:
                     "ruleset": {"type": "str", "required": True},
                     "addresses": {"type": "list", "elements": "str", "required": True},
                     "peers": {"type": "list", "elements": "str", "required": True},
+                    "ssh_ports": {"type": "list", "elements": "int", "required": True},
                 },
             },
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},

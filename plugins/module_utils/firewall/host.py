@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import re
 import socket
 from collections.abc import Sequence
 from pathlib import Path
@@ -20,6 +21,7 @@ PREVIOUS = Path("/run/sutazai-firewall-previous.nft")
 LOCK = "/run/sutazai-firewall.lock"
 TIMER = "sutazai-firewall-rollback"
 NFT = "/usr/sbin/nft"
+SSHD = "/usr/sbin/sshd"
 UNIT_TEXT = f"""# Managed by the Ansible role sutazai.platform.firewall.
 [Unit]
 Description=Host firewall of the SutazAI platform
@@ -107,6 +109,11 @@ class Firewall:
             return ruleset
         script = f"{NFT} -f - && {NFT} --stateless list table {TABLE}"
         return self.run("unshare", "--net", "sh", "-c", script, stdin=ruleset)
+
+    def sshd_ports(self) -> set[int]:
+        """Empty if the host has no sshd that reports its configuration."""
+        output = self.module.run_command([SSHD, "-T"])[1] if os.path.exists(SSHD) else ""
+        return {int(port) for port in re.findall(r"^listenaddress \S+:(\d+)", output, re.M)}
 
     def stop_timer(self) -> None:
         if self.run("systemctl", "list-units", "--all", "--plain", "--no-legend", f"{TIMER}.timer").strip():

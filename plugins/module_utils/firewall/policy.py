@@ -26,6 +26,8 @@ AGENT_SERVERS = (
     "agent_history_nodes",
     "agent_tracing_urls",
 )
+#: The keys of agent_environment that name servers.
+AGENT_URL = re.compile(r"SUTAZAI_\w+_URL")
 
 #: Returns a host's variable. If it is not set: the default in the role named by the third argument, or None.
 Variable = Callable[[str, str, str], Any]
@@ -44,10 +46,14 @@ class Platform:
 
     def _addresses(self, host: str) -> list[str]:
         main = self.variable(host, "platform_address", "")
-        if main is None and host == "localhost":
+        groups = [name for name, hosts in self.groups.items() if host in hosts]
+        if main is None and (host == "localhost" or any(name.startswith("legacy_") for name in groups)):
             return []
         name = f"firewall_host_addresses of {host}"
         more = settings.items(name, self.variable(host, "firewall_host_addresses", ""))
+        if "load_balancers" in groups:  # the kernel may choose the virtual address as the source of a connection
+            virtual = self.variable(host, "keepalived_virtual_address", "") or self.variable(host, "platform_vip", "")
+            more += [settings.address("platform_vip", virtual)] if virtual else []
         return [settings.address(f"platform_address of {host}", main), *(settings.address(name, one) for one in more)]
 
     def members(self, hosts: Sequence[str]) -> dict[str, list[str]]:
@@ -140,23 +146,45 @@ def agent_servers(platform: Platform, host: str) -> Iterator[tuple[str, str]]:
     for name in AGENT_SERVERS:
         yield from ((name, str(one)) for one in settings.items(name, platform.variable(manager, name, "")))
     for key, value in (platform.variable(manager, "agent_environment", "") or {}).items():
-        if re.fullmatch(r"SUTAZAI_\w+_URL", key):
+        if AGENT_URL.fullmatch(key):
             yield from ((f"agent_environment.{key}", one.strip()) for one in str(value).split(",") if one.strip())
 
 
-def configured_egress(platform: Platform, host: str) -> Iterator[Rule]:
+def covers(rules: Sequence[Rule], port: str) -> bool:
+    """Whether one of the rules allows a TCP port for at least one address."""
+    return any(
+        int(ports.split("-")[0]) <= int(port) <= int(ports.split("-")[-1])
+        for rule in rules
+        if rule.protocol == "tcp" and any(peers.networks for peers in rule.peers)
+        for ports in rule.ports
+    )
+
+
+def require_gateway_clients(rules: Sequence[Rule], extra: Sequence[Rule]) -> None:
+    """Without hosts in the group load_balancers, only the operator knows who connects to the gateways."""
+    for rule in rules:
+        unreachable = [(peers.name, bool(peers.networks)) for peers in rule.peers] == [("load_balancers", False)]
+        if unreachable and not covers(extra, rule.ports[0]):
+            raise SettingError(
+                "The group load_balancers has no hosts, so the firewall would block the gateway's port "
+                f"{rule.ports[0]}. Allow your own load balancers in firewall_extra_rules."
+            )
+
+
+def configured_egress(platform: Platform, host: str, extra: Sequence[Rule]) -> Iterator[Rule]:
     services = {
         f"{name}.service.consul": group
         for group, names in components.certificate_names(platform.groups).items()
         for name in names
     }
     for number, (name, server) in enumerate(agent_servers(platform, host)):
+        port = ""
         try:
             url = urlsplit(server if "://" in server else f"//{server}")
             port = settings.port(name, url.port or {"http": 80, "https": 443}.get(url.scheme))
             peers = platform.peers(f"agent_server_{number}", [services.get(url.hostname or "", url.hostname)])
         except ValueError:
-            if platform.variable(host, "firewall_agent_egress", "firewall"):
+            if port and covers(extra, port):
                 continue
             # The value is not shown, because a URL may contain a password.
             raise SettingError(
@@ -173,15 +201,20 @@ def policy(platform: Platform, host: str) -> Policy:
     for source in VARIABLE_SOURCES:  # also on hosts that do not use the variable, so that a mistake stops every host
         platform.setting(host, f"firewall_{source}")
     roles = {role.name for role in platform.roles(host)}
-    rules = [*inbound(platform, host), *operator_rules(platform, host, "firewall_extra_rules", "extra", "sources")]
+    trusted = platform.setting(host, "firewall_trusted_sources")
+    rules = list(inbound(platform, host))
+    extra = list(operator_rules(platform, host, "firewall_extra_rules", "extra", "sources"))
+    if not any(peers.networks for peers in trusted):
+        require_gateway_clients(rules, extra)
+    rules += extra
     if "agent" in roles:
-        rules += [*platform_egress(platform), *configured_egress(platform, host)]
-        rules += operator_rules(platform, host, "firewall_agent_egress", "egress", "destinations")
+        egress = list(operator_rules(platform, host, "firewall_agent_egress", "egress", "destinations"))
+        rules += [*platform_egress(platform), *configured_egress(platform, host, egress), *egress]
     resolver = platform.variable(host, "docker_dns_address", "docker") if "docker" in roles else ""
     return Policy(
         rules=tuple(rules),
         hosts=platform.group("all"),
-        trusted=platform.setting(host, "firewall_trusted_sources"),
+        trusted=trusted,
         runs_agents="agent" in roles,
         container_resolver=settings.address("docker_dns_address", resolver) if resolver else "",
     )

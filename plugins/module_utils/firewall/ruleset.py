@@ -67,13 +67,8 @@ def _sets(peers: Peers) -> Iterator[str]:
         yield f"  set {peers.set_name(version)} {{ type ipv{version}_addr;{flags}{content} }}"
 
 
-def _matches(peers: Iterable[Peers], field: str = "saddr", versions: Sequence[int] = (4, 6)) -> list[str]:
-    return [
-        f"{FAMILIES[version]} {field} @{one.set_name(version)}"
-        for one in peers
-        for version in one.versions()
-        if version in versions
-    ]
+def _matches(peers: Iterable[Peers], field: str = "saddr") -> list[str]:
+    return [f"{FAMILIES[version]} {field} @{one.set_name(version)}" for one in peers for version in one.versions()]
 
 
 def _accept(policy: Policy, kind: str, field: str = "saddr", port: str = "th dport") -> Iterator[str]:
@@ -102,9 +97,6 @@ def _input(policy: Policy) -> Iterator[str]:
     yield from (f"{match} accept" for match in _matches(policy.trusted))
     yield from _accept(policy, "host")
     yield from _accept(policy, "extra")
-    # Over IPv6, docker-proxy accepts the connections to published ports, so the container's port is not known.
-    proxied = [one for rule in policy.rules if rule.kind == "container" for one in rule.peers]
-    yield from (f"tcp dport {EPHEMERAL_PORTS} {match} accept" for match in _matches(proxied, versions=[6]))
     # The kernel may not have tracked connections before this table was loaded. Their replies must not be dropped.
     replies = f"tcp dport {EPHEMERAL_PORTS} tcp flags & (syn | ack) == ack"
     yield from (f"{replies} {match} accept" for match in _matches([policy.hosts]))

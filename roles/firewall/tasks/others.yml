@@ -15,7 +15,7 @@
     fail_msg: >-
       The firewall on {{ __blocking | map(attribute='item') | join(', ') }} does not allow
       {{ __blocking | map(attribute='missing') | flatten | unique | join(', ') }} yet, and this run does not update it. First run the playbook
-      sutazai.platform.firewall with --limit {{ __blocking | map(attribute='item') | join(',') }}.
+      sutazai.platform.firewall without --limit.
   vars:
     __blocking: "{{ __firewall_asked.results | selectattr('missing', 'defined') | selectattr('missing') | list }}"
   any_errors_fatal: true

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ipaddress
 import re
+from types import SimpleNamespace
 
 import pytest
 from ansible.errors import AnsibleError
@@ -11,6 +12,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.loader import lookup_loader
 from ansible.template import Templar, trust_as_template
 from ansible_collections.sutazai.platform.plugins.module_utils.common import components
+from ansible_collections.sutazai.platform.plugins.module_utils.firewall import host as firewall_host
 from ansible_collections.sutazai.platform.plugins.module_utils.firewall import policy, ruleset
 
 #: One host for each group, named after it.
@@ -25,7 +27,8 @@ class Hosts(dict):
 
 def lookup(host: str, *terms: str, **variables):
     hostvars = Hosts({name: {"platform_address": ADDRESS[name], **variables} for name in GROUPS})
-    groups = {"all": GROUPS, **{name: [name] for name in GROUPS}}
+    groups = {"all": GROUPS, **{name: [name] for name in GROUPS}, **variables.get("groups", {})}
+    hostvars["old-db"] = {}
     own = {**hostvars[host], "inventory_hostname": host, "groups": groups, "hostvars": hostvars}
     plugin = lookup_loader.get("sutazai.platform.firewall_policy", loader=LOADER, templar=Templar(LOADER, own))
     return plugin.run(list(terms), own)[0]
@@ -180,3 +183,44 @@ def test_ipv6_sources_get_their_own_sets():
     text = rules("agents", firewall_host_addresses=["fd00::1"], firewall_trusted_sources=["fd00::/64", "fd00::2"])
     assert "set firewall_trusted_sources_v6 { type ipv6_addr; flags interval; elements = { fd00::/64 }; }" in text
     assert "th dport 8301 ip6 saddr @group_all_v6 accept" in text
+
+
+def test_a_load_balancer_may_connect_from_the_virtual_address():
+    assert allowed(rules("gateways", platform_vip=ADDRESS["outsider"]), 8443) == {"load_balancers", "outsider"}
+
+
+def test_gateways_without_load_balancers_need_a_rule_for_their_clients():
+    groups = {"load_balancers": []}
+    with pytest.raises(AnsibleError, match="would block the gateway's port 8443"):
+        rules("gateways", groups=groups, firewall_extra_rules=[{"ports": [8443], "sources": []}])
+    extra = [{"ports": [8443], "sources": [ADDRESS["outsider"]]}]
+    assert allowed(rules("gateways", groups=groups, firewall_extra_rules=extra), 8443) == {"outsider"}
+
+
+def test_only_the_urls_of_the_agents_environment_are_evaluated():
+    environment = {
+        "SSL_CERT_FILE": trust_as_template("{{ ansible_facts['missing'] }}"),
+        "SUTAZAI_INFERENCE_URL": trust_as_template("http://203.0.113.9:{{ agent_replicas }}"),
+    }
+    assert allowed(rules("agents", agent_environment=environment), 10, "agent_egress") == {"outsider"}
+
+
+def test_an_egress_rule_for_another_port_does_not_cover_an_unknown_server():
+    egress = [{"ports": [25], "destinations": ["203.0.113.9"]}]
+    with pytest.raises(AnsibleError, match="agent_tracing_urls"):
+        rules("agents", agent_tracing_urls=["https://traces.example.com"], firewall_agent_egress=egress)
+
+
+def test_the_old_servers_of_a_migration_need_no_address():
+    assert rules("redis", groups={"all": [*GROUPS, "old-db"], "legacy_postgresql": ["old-db"]}) == rules("redis")
+
+
+def test_no_range_of_ports_is_open_to_new_ipv6_connections():
+    lines = rules("agents", firewall_host_addresses=["fd00::1"]).splitlines()
+    assert all("== ack" in line for line in lines if ruleset.EPHEMERAL_PORTS in line)
+
+
+def test_the_ports_of_sshd_are_read_from_its_configuration(monkeypatch):
+    output = "port 22\nlistenaddress [::]:2222\nlistenaddress 0.0.0.0:2222\n"
+    monkeypatch.setattr(firewall_host, "SSHD", __file__)
+    assert firewall_host.Firewall(SimpleNamespace(run_command=lambda _: (0, output, ""))).sshd_ports() == {2222}
