@@ -28,6 +28,7 @@ from servers_here import (  # noqa: E402 found by the path above
     worker,
 )
 
+from benchmarks.common.commits import runtime_at  # noqa: E402 found by the path above
 from benchmarks.common.plain import NAME as PLAIN  # noqa: E402 found by the path above
 from benchmarks.common.plain import Plain, plain  # noqa: E402 found by the path above
 from benchmarks.common.processes import Process, spending  # noqa: E402 found by the path above
@@ -110,13 +111,6 @@ def platform(source: Path, directory: Path, variables: dict[str, str]) -> Iterat
         port = running.http.base_url.port
         assert port is not None
         yield SetUp(port, running.process.pid, working.pid)
-
-
-def runtime_at(commit: str, directory: Path) -> Path:
-    archive = subprocess.run(["git", "archive", commit, "runtime/src"], cwd=CHECKOUT, check=True, capture_output=True)
-    directory.mkdir()
-    subprocess.run(["tar", "-x"], input=archive.stdout, cwd=directory, check=True)
-    return directory
 
 
 def test_answers(

@@ -34,7 +34,7 @@ from servers_here import (  # noqa: E402 found by the path above
     working,
 )
 
-from benchmarks.answers.measure import runtime_at  # noqa: E402 found by the path above
+from benchmarks.common.commits import runtime_at  # noqa: E402 found by the path above
 from benchmarks.common.processes import spending  # noqa: E402 found by the path above
 from benchmarks.common.report import keep, paragraphs, say, table  # noqa: E402 found by the path above
 from sutazai_runtime.core.partitioning import backlog_name, partition_names  # noqa: E402 found by the path above

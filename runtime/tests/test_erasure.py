@@ -18,7 +18,7 @@ import pytest
 from celery import Celery
 from redis import Redis
 from servers_here import agent, environment, messages_in, partition_worker, wait_for, worker
-from test_history_servers import Database, database, row, writer  # noqa: F401 (a fixture)
+from test_history_servers import Database, database, row, writer  # noqa: F401 pytest finds the fixture here
 
 from sutazai_runtime.agent.service import QueueService
 from sutazai_runtime.clients.broker.app import connected, create_app
@@ -122,7 +122,7 @@ def test_a_marked_text_is_in_no_store_after_erasure(
     state,
     shards,
     shard_urls,
-    database: Database,  # noqa: F811
+    database: Database,  # noqa: F811 the imported fixture
     broker_settings,
     redis_settings,
     tmp_path,

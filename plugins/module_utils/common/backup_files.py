@@ -39,7 +39,8 @@ def seconds_of(stamp: str) -> float:
 def found(directory: str, component: str, suffix: str = "") -> list[dict]:
     """The backups in the directory, newest first.
 
-    Without `suffix`, the files that have a description show which suffix backups have. Others, such as an operator's checksums or encrypted copies, are ignored.
+    Without `suffix`, the files that have a description show which suffix backups have.
+    Others, such as an operator's checksums or encrypted copies, are ignored.
     """
     present = set(os.listdir(directory)) if os.path.isdir(directory) else set()
     names = [name for name in present if time_of(name, component)]

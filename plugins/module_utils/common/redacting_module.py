@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 import re
-from typing import Any, NoReturn
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
@@ -19,7 +19,7 @@ def redacted(data: Any) -> Any:
     # Imported here, because most module runs show no diff and need not compile the patterns.
     from ansible_collections.sutazai.platform.plugins.module_utils.common.redaction import Redactor
 
-    return Redactor().data(data)
+    return Redactor().data(data)  # type: ignore[no-untyped-call]  # redaction.py has no annotations
 
 
 def redacted_file(text: str) -> str:
@@ -38,7 +38,7 @@ def redacted_file(text: str) -> str:
             continue
         hidden_below = None
         for setting in SETTING.finditer(line):
-            if is_secret_name(setting["name"]):
+            if is_secret_name(setting["name"]):  # type: ignore[no-untyped-call]  # redaction.py has no annotations
                 line, hidden_below = line[: setting.end()] + MARK, indent + 2 * is_item
                 break
         lines.append(line)
@@ -64,10 +64,10 @@ class RedactingModule(AnsibleModule):
             msg, log_args = "Invoked", None
         super().log(msg, log_args)
 
-    def exit_json(self, **result: Any) -> NoReturn:
+    def exit_json(self, **result: Any) -> None:
         super().exit_json(**self._without_secrets(result))
 
-    def fail_json(self, msg: str, **result: Any) -> NoReturn:
+    def fail_json(self, msg: str, **result: Any) -> None:
         super().fail_json(redacted(msg), **self._without_secrets(result))
 
     def _without_secrets(self, result: dict[str, Any]) -> dict[str, Any]:
