@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from tests.unit.roles.loop_checks import failed_checks
+from tests.unit.roles import role_checks
 from tests.unit.roles.rendering import Role
 
 INVENTORY = {
@@ -17,7 +17,7 @@ INVENTORY = {
 
 def problems(test: dict[str, str], **variables: Any) -> list[str]:
     role = Role("failover", INVENTORY, failover_test={"component": "redis", "fault": "none", **test}, **variables)
-    return failed_checks(role) + failed_checks(role, "run.yml")
+    return role_checks.errors(role) + role_checks.errors(role, "run.yml")
 
 
 @pytest.mark.parametrize("test", [{}, {"host": ""}, {"host": None}, {"host": "redis-1"}])

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 import yaml
 
-from tests.unit.roles.loop_checks import failed_checks
+from tests.unit.roles import role_checks
 from tests.unit.roles.rendering import ROLES, Role, by_path
 
 INVENTORY = {
@@ -82,7 +82,7 @@ def test_the_watermark_and_the_write_ahead_log_follow_the_hosts_budget(groups, w
     ],
 )
 def test_each_request_for_mirroring_has_its_own_message(variables: dict[str, object], expected: str) -> None:
-    assert failed_checks(Role("rabbitmq", INVENTORY)) == []
-    assert failed_checks(Role("rabbitmq", INVENTORY, **variables, rabbitmq_version="3.10")) == []
-    (message,) = failed_checks(Role("rabbitmq", INVENTORY, **variables))
+    assert role_checks.errors(Role("rabbitmq", INVENTORY)) == []
+    assert role_checks.errors(Role("rabbitmq", INVENTORY, **variables, rabbitmq_version="3.10")) == []
+    (message,) = role_checks.errors(Role("rabbitmq", INVENTORY, **variables))
     assert expected in message

@@ -7,7 +7,7 @@ import json
 import pytest
 
 from tests.odd_passwords import ODD
-from tests.unit.roles.loop_checks import failed_checks
+from tests.unit.roles import role_checks
 from tests.unit.roles.rendering import Role, by_path, complaints
 
 INVENTORY = {
@@ -77,8 +77,8 @@ def test_the_replica_tells_of_changes_and_never_of_a_half_loaded_copy():
     ],
 )
 def test_each_invalid_setting_has_its_own_message(wrong: dict[str, object], expected: str) -> None:
-    assert failed_checks(role()) == []
-    (message,) = failed_checks(role(**wrong))
+    assert role_checks.errors(role()) == []
+    (message,) = role_checks.errors(role(**wrong))
     assert expected in message
 
 
