@@ -78,12 +78,12 @@ def test_a_request_that_bypasses_the_load_balancers_gets_401(edges, platform):
 
 
 def test_the_audit_log_names_who_was_rejected(edges, platform):
-    path = f"/v1/tasks/{uuid.uuid4()}"
-    assert edges["beta"].request("GET", f"{path}?tenant_id={ALPHA}")[0] == 403
+    task_id = uuid.uuid4()
+    assert edges["beta"].request("GET", f"/v1/tasks/{task_id}?tenant_id={ALPHA}")[0] == 403
 
     def lines() -> dict[str, dict]:
         command = (
-            f"{{ journalctl -o cat -n 500 -t sutazai-agent; journalctl -o cat -n 500 -u haproxy; }} | grep -F {path}"
+            f"{{ journalctl -o cat -n 500 -t sutazai-agent; journalctl -o cat -n 500 -u haproxy; }} | grep -F {task_id}"
         )
         texts = [line for node in platform.group("all") for line in node.run(command, check=False).splitlines()]
         return {line["audit"]: line for line in (json.loads(text) for text in texts if text.startswith('{"audit"'))}
