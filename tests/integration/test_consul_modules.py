@@ -300,7 +300,7 @@ def test_configuration_entries_are_kept_as_wanted(agent):
     assert not second["changed"], second["changes"]
 
     other = {"entries": [{**ENTRIES["entries"][2], "ConnectTimeout": "5s"}]}
-    changed = run("consul_config_entries", check=True, **{**wanted, **other})
+    changed = run("consul_config_entries", check=True, _ansible_diff=True, **{**wanted, **other})
     assert changed["changes"] == ["service-resolver inference changed"]
     assert changed["diff"][0]["before"] != changed["diff"][0]["after"]
     assert run("consul_config_entries", **{**wanted, **other})["changed"]

@@ -21,7 +21,7 @@ def platform_of(directory, groups):
     made.write("roles/swarm/tasks/leave.yml", [made.note("leave {{ inventory_hostname }}")])
     made.write("roles/swarm/tasks/main.yml", [made.note("join {{ inventory_hostname }}")])
     made.write("roles/swarm/tasks/verify.yml", [])
-    for role in ("registry", "docker", "runtime", "registrar", "agent", "autoscaler", "flower"):
+    for role in ("firewall", "registry", "docker", "runtime", "registrar", "agent", "autoscaler", "flower"):
         made.write(f"roles/{role}/tasks/main.yml", [])
     made.write("roles/celery/tasks/main.yml", [made.note("work {{ inventory_hostname }}")])
     for role in ("registrar", "agent", "runtime", "celery", "autoscaler", "flower"):

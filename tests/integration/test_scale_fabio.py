@@ -17,6 +17,7 @@ def platform(tmp_path):
     )
     for name in ("main", "restart", "retire"):
         made.write(f"roles/fabio/tasks/{name}.yml", [made.note(f"{name} {{{{ inventory_hostname }}}}")])
+    made.write("roles/firewall/tasks/main.yml", [made.note("firewall {{ inventory_hostname }}")])
     made.write("roles/fabio/tasks/verify.yml", made.verify({}))
     made.write("roles/fabio/vars/main.yml", {"__fabio_service": {"restart_needed": False}})
     return made
@@ -25,7 +26,8 @@ def platform(tmp_path):
 def test_new_hosts_serve_before_old_ones_go_one_after_the_other(platform):
     done = platform.run()
     assert done.returncode == 0, done.stdout[-3000:] + done.stderr
-    log = platform.noted()
+    firewalls, log = platform.noted()[:4], platform.noted()[4:]
+    assert sorted(firewalls) == ["firewall fabio-1", "firewall fabio-2", "firewall old-1", "firewall old-2"]
     assert sorted(log[:2]) == ["main fabio-1", "main fabio-2"]
     assert log[2:] == ["retire old-1", "retire old-2"]
 
@@ -41,4 +43,4 @@ def test_a_host_that_is_gone_is_left_alone(platform):
     (platform.directory / "host_vars" / "old-1.json").write_text(json.dumps(unreachable))
     done = platform.run()
     assert done.returncode == 0, done.stdout[-3000:] + done.stderr
-    assert platform.noted()[2:] == ["retire old-2"]
+    assert [line for line in platform.noted() if not line.startswith("firewall")][2:] == ["retire old-2"]

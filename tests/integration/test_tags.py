@@ -52,6 +52,8 @@ RESTARTED_BY = {
 }
 #: The engine is healthy when its Swarm is.
 VERIFIED_AS = {"docker": "swarm", "kong": "gateways", "envoy_gateway": "gateways"}
+#: The task that loads the rules also tests them with a new connection, because it must roll them back if that fails.
+VERIFIED_BY = {"firewall": "sutazai.platform.firewall : Apply the firewall rules and test a new SSH connection"}
 
 
 @dataclass
@@ -100,7 +102,7 @@ def test_a_components_tag_installs_restarts_and_verifies_it(playbooks, component
     assert sum(alone, []) == in_site
     wanted = [
         INSTALLED_BY.get(component, f"sutazai.platform.{component} : "),
-        f"Verify: {VERIFIED_AS.get(component, component)}: ",
+        VERIFIED_BY.get(component, f"Verify: {VERIFIED_AS.get(component, component)}: "),
     ]
     if component in RESTARTED_BY:
         wanted.append(RESTARTED_BY[component])
