@@ -65,6 +65,7 @@ security_fixes:
     keys and the tracing and monitoring passwords if others can read the journals.
   - A tarball that was built from a checkout contained its inventories and their secrets. Inventories, vaults and keys are no longer included.
 bugfixes:
+  - swarm - draining a node no longer leaves a surplus agent behind, which stopped ``site`` with "4 of 3 tasks are running".
   - agent - a client's mistake, such as a prompt that is too long, gets a 4xx status instead of 502. It is not retried and leaves no dead letter.
   - agent - history pages are limited by their uncompressed size.
   - drift, export - no longer report Redis's metrics user and the bindings of Celery's delayed delivery as differences.

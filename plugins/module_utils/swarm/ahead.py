@@ -18,6 +18,8 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine impo
     tasks_of,
 )
 
+SURPLUS_CHECKS = 5
+
 
 @dataclass(frozen=True)
 class Grown:
@@ -69,6 +71,19 @@ def end(engine: Engine, grown: Iterable[Grown]) -> None:
         service = engine.get(f"/services/{each.service_id}")
         if service_model.replicas_of(service["Spec"]) == each.replicas + each.more:
             _resize(engine, service, each.replicas)
+            _remove_surplus(engine, each.service_id)
+
+
+def _remove_surplus(engine: Engine, service_id: str) -> None:
+    """Swarm can miss a scale-down that coincides with a drain, and then keeps the surplus tasks until the service's next update."""
+    for attempt in range(SURPLUS_CHECKS):
+        service = engine.get(f"/services/{service_id}")
+        replicas = service_model.replicas_of(service["Spec"])
+        if sum(task["DesiredState"] in ("ready", "running") for task in tasks_of(engine, service_id)) <= replicas:
+            return
+        if attempt:
+            _resize(engine, service, replicas)
+        time.sleep(1)
 
 
 def _running(engine: Engine, grown: Grown) -> int:

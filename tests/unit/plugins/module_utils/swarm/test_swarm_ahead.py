@@ -24,7 +24,7 @@ class Engine:
         everywhere = {"ID": "g", "Spec": {"Mode": {"Global": {}}}}
         self.services = [self.service, everywhere]
         self.tasks = [self.task("a") for _ in range(replicas)] + [{**self.task("a"), "ServiceID": "g"}]
-        self.refuse = 0
+        self.refuse = self.miss = 0
 
     @staticmethod
     def task(node):
@@ -54,6 +54,10 @@ class Engine:
         assert path == f"/services/s/update?version={self.service['Version']['Index']}"
         more = spec["Mode"]["Replicated"]["Replicas"] - self.service["Spec"]["Mode"]["Replicated"]["Replicas"]
         self.tasks += [self.task("bc"[number % 2]) for number in range(more)]
+        own = [task for task in self.tasks if task["ServiceID"] == "s"]
+        for task in own[spec["Mode"]["Replicated"]["Replicas"] :] if not self.miss else ():
+            task["DesiredState"] = "remove"
+        self.miss = max(0, self.miss - 1)
         self.service["Spec"], self.service["Version"]["Index"] = spec, self.service["Version"]["Index"] + 1
 
     @property
@@ -69,6 +73,15 @@ def test_as_many_run_elsewhere_before_any_ends():
     assert engine.replicas == 8
     ahead.end(engine, grown)
     assert engine.replicas == 4
+
+
+def test_a_scale_down_that_swarm_missed_is_repeated(monkeypatch):
+    monkeypatch.setattr(ahead.time, "sleep", lambda _seconds: None)
+    engine = Engine(3)
+    grown = ahead.start(engine, {"s": 1}, 5, 0)
+    engine.miss = 1
+    ahead.end(engine, grown)
+    assert [task["DesiredState"] for task in engine.get("/tasks?filters")].count("running") == 3
 
 
 @pytest.mark.parametrize(("most", "more"), [(1, 2), (3, 4)])
