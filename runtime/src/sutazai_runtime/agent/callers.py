@@ -10,6 +10,7 @@ from http import HTTPStatus
 from starlette.requests import Request
 
 from sutazai_runtime.agent.handling import Problem
+from sutazai_runtime.schemas.task import LARGEST_TENANT
 
 # The gateways' unsigned header, such as `billing;42,100-199`. Without numbers, the consumer may act for all tenants.
 CONSUMER = "x-consumer-custom-id"
@@ -18,7 +19,7 @@ SCOPE_KEY = "sutazai.caller"
 RANGE = re.compile(r"([0-9]{1,10})(?:-([0-9]{1,10}))?")
 
 Ranges = tuple[tuple[int, int], ...]
-ALL_TENANTS: Ranges = ((1, 2**31 - 1),)
+ALL_TENANTS: Ranges = ((1, LARGEST_TENANT),)
 
 
 def ranges_of(text: str) -> Ranges:

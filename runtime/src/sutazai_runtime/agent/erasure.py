@@ -38,7 +38,7 @@ def add_erasure(app: FastAPI, settings: AgentSettings, service: Service) -> None
         report = await service.wait(task_id, scope.tenant_id, settings.wait_seconds)
         body = Outcome(task_id, report).body()
         if report is None:
-            url = f"/v1/tasks/{task_id}?tenant_id={scope.tenant_id}"
+            url = Outcome(task_id, tenant=scope.tenant_id).url
             return JSONResponse({**body, "complete": False, "url": url}, HTTPStatus.ACCEPTED, {"Location": url})
         if not report.get("complete"):
             detail = f"the erasure is incomplete: {report.get('reason')}"

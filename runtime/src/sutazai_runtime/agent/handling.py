@@ -57,6 +57,11 @@ class Outcome:
         return {"task_id": self.task_id, **{key: value for key, value in self.answer.items() if key not in INTERNAL}}
 
 
+def failure_status(answer: Answer) -> HTTPStatus:
+    """A gateway retries a 502, which would submit an erased text again."""
+    return HTTPStatus.GONE if answer.get("erased") else HTTPStatus.BAD_GATEWAY
+
+
 def parsed_id(task_id: str) -> str:
     try:
         return str(uuid.UUID(task_id))

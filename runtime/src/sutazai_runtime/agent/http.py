@@ -20,7 +20,7 @@ from sutazai_runtime.agent.body import body_of
 from sutazai_runtime.agent.callers import caller_of
 from sutazai_runtime.agent.embeddings import EmbeddingBody, add_embeddings
 from sutazai_runtime.agent.erasure import add_erasure
-from sutazai_runtime.agent.handling import Outcome, Problem, submit
+from sutazai_runtime.agent.handling import Outcome, Problem, failure_status, submit
 from sutazai_runtime.agent.history import add_history
 from sutazai_runtime.agent.lookup import find
 from sutazai_runtime.agent.openai import ChatBody, add_openai
@@ -209,8 +209,7 @@ def create_http(
             task = task.model_copy(update={"task_id": edge_request_id(request)})
         outcome = await submit(service, task, wait_of(request, settings.wait_seconds))
         if outcome.answer is not None and outcome.answer["status"] == "failed":
-            # A gateway retries a 502, which would submit an erased text again.
-            status = HTTPStatus.GONE if outcome.answer.get("erased") else HTTPStatus.BAD_GATEWAY
+            status = failure_status(outcome.answer)
             raise Problem(status, f"the task failed: {outcome.answer.get('reason', '')}", task_id=outcome.task_id)
         return outcome_response(outcome, HTTPStatus.ACCEPTED)
 

@@ -16,7 +16,7 @@ from pydantic import BaseModel, ConfigDict, Field
 
 from sutazai_runtime.agent.body import body_of
 from sutazai_runtime.agent.callers import caller_of
-from sutazai_runtime.agent.handling import Busy, Outcome, Problem, outcome_of, submit, take
+from sutazai_runtime.agent.handling import Busy, Outcome, Problem, failure_status, outcome_of, submit, take
 from sutazai_runtime.agent.idempotency import KEY, LAST_EVENT, Place, Reader, identified, occasion_of
 from sutazai_runtime.agent.parsing import MAX_INTEGER, edge_request_id, header_of, invalid, parsed, quoted, validated
 from sutazai_runtime.agent.service import Answer, Service
@@ -129,8 +129,7 @@ def answered(outcome: Outcome, seconds: float) -> Answer:
     if outcome.answer is None:
         raise Problem(HTTPStatus.GATEWAY_TIMEOUT, f"the model did not finish within {seconds:g} s")
     if outcome.answer["status"] == "failed":
-        status = HTTPStatus.GONE if outcome.answer.get("erased") else HTTPStatus.BAD_GATEWAY
-        raise Problem(status, str(outcome.answer.get("reason", "")))
+        raise Problem(failure_status(outcome.answer), str(outcome.answer.get("reason", "")))
     return outcome.answer
 
 

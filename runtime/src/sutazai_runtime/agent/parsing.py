@@ -16,13 +16,13 @@ from pydantic import BaseModel, ValidationError
 from starlette.requests import Request
 
 from sutazai_runtime.agent.handling import Problem
+from sutazai_runtime.agent.identity import EDGE_REQUEST_ID
 from sutazai_runtime.agent.settings import Limits
 from sutazai_runtime.schemas.memory import RecallRequest, SearchRequest, StoreRequest
 
 Model = TypeVar("Model", bound=BaseModel)
 Location = tuple[str | int, ...]
 
-EDGE_REQUEST_ID = "x-edge-request-id"
 MAX_ERRORS = 5
 MAX_OBJECT_KEYS = 1024
 MAX_QUERY_BYTES = 2048

@@ -156,6 +156,14 @@ def again_after_a_move(client: Client, call: Callable[[], T]) -> T:
             return call()
 
 
+def checked(responses: list[Any]) -> list[Any]:
+    """Raises the first error of a pipeline, except WRONGTYPE, which a retry cannot fix."""
+    for response in responses:
+        if isinstance(response, Exception) and not str(response).startswith("WRONGTYPE"):
+            raise response
+    return responses
+
+
 # Documents ---------------------------------------------------------------------------------------
 
 
@@ -251,11 +259,7 @@ class State:
                     pipeline.execute_command(*command)
                 return cast("list[Any]", pipeline.execute(raise_on_error=False))
 
-        responses = again_after_a_move(self.client, send) if commands else []
-        for response in responses:
-            if isinstance(response, Exception) and not str(response).startswith("WRONGTYPE"):
-                raise response
-        return responses
+        return checked(again_after_a_move(self.client, send)) if commands else []
 
     def read(self, key: str) -> Document | None:
         found = cast(

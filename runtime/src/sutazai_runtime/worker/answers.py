@@ -11,14 +11,12 @@ from redis.cluster import RedisCluster
 from redis.exceptions import ResponseError
 
 from sutazai_runtime.clients.sentinel import SentinelClient
-from sutazai_runtime.clients.state import State, again_after_a_move, first_command, ttl_of
+from sutazai_runtime.clients.state import State, again_after_a_move, checked, first_command, ttl_of
 from sutazai_runtime.clients.task_keys import TaskKeys
 from sutazai_runtime.schemas.history import SUBMITTED_AT
 
 Commands = list[list[Any]]
 
-# The key holds a value of another type, so a retry cannot succeed.
-LASTING = "WRONGTYPE"
 # A script, so that the set never exists without an expiry.
 ADD_TENANT = "redis.call('SADD', KEYS[1], ARGV[1]) return redis.call('EXPIRE', KEYS[1], ARGV[2])"
 
@@ -55,10 +53,7 @@ class Answers:
         client = self._state.client
         if isinstance(client, SentinelClient):
             return self._state.run_all(commands)
-        found = again_after_a_move(client, lambda: self._send(client, commands))
-        for each in found:
-            if isinstance(each, Exception) and not str(each).startswith(LASTING):
-                raise each
+        found = checked(again_after_a_move(client, lambda: self._send(client, commands)))
         self._failed = False
         return found
 
@@ -83,7 +78,7 @@ def write_one(state: State, answer: Answer) -> Mapping[str, Any]:
     # Redis Cluster's pipelines give up too early for that.
     written = _write(state, [answer], state.run_all if isinstance(state.client, SentinelClient) else one_by_one)
     if written.refused:
-        raise ResponseError(f"{LASTING} the result's Redis key holds a value of another type")
+        raise ResponseError("WRONGTYPE the result's Redis key holds a value of another type")
     return written.earlier.get(answer.keys, answer.value)
 
 
