@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import collections
 import contextlib
 import http.client
 import http.server
@@ -45,6 +46,8 @@ __all__ = ["broker", "broker_settings", "redis_settings", "topology"]
 RESULTS = Path(__file__).resolve().parent
 BACKLOG, SLOW_SECONDS, FAST_SECONDS = 2000, 2.0, 0.05
 SECONDS, WAIT_SECONDS, CLIENTS, THROUGHPUT_CLIENTS = 6, 3, 3, 32
+# The p99 of one round is its third slowest request, so the rounds are pooled.
+ROUNDS = 3
 NOISY, OTHER = 7, 42
 BACKLOGS = {"1 agent": 1, "200 agents": 200}
 QUEUES = [queue for name in partition_names() for queue in (name, backlog_name(name, 0), backlog_name(name, 1))]
@@ -124,7 +127,9 @@ def summary(times: list[float]) -> dict[str, Any]:
     return {"requests": len(times), "p50": percentile(0.5), "p99": percentile(0.99), "late": times.count(math.inf)}
 
 
-def measured(variables: dict[str, str], directory: Path, api: httpx.Client, settings: BrokerSettings) -> dict[str, Any]:
+def measured(
+    variables: dict[str, str], directory: Path, api: httpx.Client, settings: BrokerSettings, rounds: int
+) -> dict[str, Any]:
     @contextlib.contextmanager
     def worker(**more: str) -> Iterator[int]:
         command, names = ("sutazai_runtime.tasks.partitions", "-n", "fairness@here"), partition_names()
@@ -139,7 +144,7 @@ def measured(variables: dict[str, str], directory: Path, api: httpx.Client, sett
             "the queues cannot be purged",
         )
 
-    cases: dict[str, dict[str, Any]] = {}
+    cases: dict[str, list[float]] = collections.defaultdict(list)
     with agent(directory, variables) as running, model_server() as model:
         port = running.http.base_url.port or 0
         # Not 0 s, for which version 0.1.0 has a shortcut.
@@ -147,15 +152,14 @@ def measured(variables: dict[str, str], directory: Path, api: httpx.Client, sett
             with spending(lambda process: "worker" if process.number == pid else None) as spent:
                 done = sum(map(math.isfinite, latencies(port, THROUGHPUT_CLIENTS, 320, lasting(SECONDS))))
             throughput = {"rate": round(done / SECONDS), "cpu": round(spent["worker"] * 1000 / done, 2)}
-        for name, agents in BACKLOGS.items():
+        for name, agents in list(BACKLOGS.items()) * rounds:
             with worker(**model), ThreadPoolExecutor(1) as thread:
-                if not cases:
-                    cases["none"] = summary(latencies(port, CLIENTS, 30, lasting(SECONDS)))
+                cases["none"] += latencies(port, CLIENTS, 30, lasting(SECONDS / len(BACKLOGS)))
                 queueing = thread.submit(queue_backlog, port, agents)
-                cases[f"{name}, arriving"] = summary(latencies(port, CLIENTS, 30, lambda: not queueing.done()))  # noqa: B023 used at once
+                cases[f"{name}, arriving"] += latencies(port, CLIENTS, 30, lambda: not queueing.done())  # noqa: B023 used at once
                 queueing.result()
-                cases[f"{name}, queued"] = summary(latencies(port, CLIENTS, 30, lasting(SECONDS)))
-    return {"throughput": throughput, "latency": cases}
+                cases[f"{name}, queued"] += latencies(port, CLIENTS, 30, lasting(SECONDS))
+    return {"throughput": throughput, "latency": {case: summary(sorted(times)) for case, times in cases.items()}}
 
 
 def page(runs: dict[str, Any]) -> str:
@@ -175,7 +179,7 @@ def test_fairness(
     runs = {}
     for name, source in {**sources, "this checkout": CHECKOUT}.items():
         variables = environment(broker_settings, redis_settings, PYTHONPATH=str(source / "runtime" / "src"))
-        runs[name] = measured(variables, tmp_path, topology, broker_settings)
+        runs[name] = measured(variables, tmp_path, topology, broker_settings, ROUNDS if source == CHECKOUT else 1)
         say(f"{name}: {runs[name]}")
     keep(RESULTS, runs, page(runs))
     print(page(runs))
