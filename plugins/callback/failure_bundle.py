@@ -72,6 +72,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.common.redaction 
     MARK,
     Redactor,
     is_secret_name,
+    redacted_files,
     secret_values,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.reports import failure_bundle as lib
@@ -275,7 +276,7 @@ class CallbackModule(CallbackBase):
             "action": fields.get("action"),
             "path": task.get_path(),
             "at": datetime.datetime.fromtimestamp(failure["at"], datetime.UTC).isoformat(timespec="seconds"),
-            "arguments": f"{MARK} (no_log)" if hidden else _plain(fields.get("args")),
+            "arguments": f"{MARK} (no_log)" if hidden else redacted_files(_plain(fields.get("args"))),
             "result": {"no_log": True, "msg": failure["result"].get("msg", "")}
             if hidden
             else _plain(failure["result"]),

@@ -6,13 +6,11 @@
 
 from __future__ import annotations
 
-import re
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
 HIDDEN_CHANGE = "(only redacted values differ)"
-SETTING = re.compile(r"""(?<![\w.-])(?P<name>[\w.-]{2,80})["']?\s*[:=]\s*""")
 
 
 def redacted(data: Any) -> Any:
@@ -22,31 +20,10 @@ def redacted(data: Any) -> Any:
     return Redactor().data(data)  # type: ignore[no-untyped-call]  # redaction.py has no annotations
 
 
-def redacted_file(text: str) -> str:
-    """A configuration file without the values of its secret settings, whatever their form.
-
-    A value reaches to the end of its line, and includes the following lines that are indented further, as in a list or a YAML block.
-    """
-    from ansible_collections.sutazai.platform.plugins.module_utils.common.redaction import MARK, is_secret_name
-
-    lines: list[str] = []
-    hidden_below: int | None = None
-    for line in text.split("\n"):
-        indent = len(line) - len(line.lstrip())
-        is_item = line.lstrip().startswith("- ")
-        if hidden_below is not None and line.strip() and indent + is_item > hidden_below:
-            continue
-        hidden_below = None
-        for setting in SETTING.finditer(line):
-            if is_secret_name(setting["name"]):  # type: ignore[no-untyped-call]  # redaction.py has no annotations
-                line, hidden_below = line[: setting.end()] + MARK, indent + 2 * is_item
-                break
-        lines.append(line)
-    return "\n".join(lines)
-
-
 def redacted_diff(diff: Any) -> Any:
     """The diff without secrets. A change that redaction would hide is still reported."""
+    from ansible_collections.sutazai.platform.plugins.module_utils.common.redaction import redacted_file
+
     if isinstance(diff, list):
         return [redacted_diff(entry) for entry in diff]
     files = {side: redacted_file(diff[side]) for side in ("before", "after") if isinstance(diff.get(side), str)}

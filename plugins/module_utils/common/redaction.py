@@ -10,6 +10,7 @@ import base64
 import hashlib
 import json
 import re
+from typing import Any
 from urllib.parse import quote
 
 MARK = "[redacted]"
@@ -25,6 +26,7 @@ _HARMLESS_NAME = re.compile(
     r"count|policy|policies|group|mode|method|scope|ttl|url|port|enabled|required|encryption|algorithm|fingerprint|usage)"
     r"|public_?keys?|^host_?keys?|^known_hosts|^sort_?keys?|^primary_?keys?)$"
 )
+_SETTING = re.compile(r"""(?<![\w.-])(?P<name>[\w.-]{2,80})["']?\s*[:=]\s*""")
 _SIGN = re.compile(r"[\\%&+']")
 _CODE = re.compile(r"\\[uUx]|%[0-9a-fA-F]{2}")
 _CAMEL = re.compile(r"(?<=[a-z0-9])(?=[A-Z])")
@@ -150,6 +152,36 @@ def _one(character):
     ways.append("".join("%(?:25)*" + _hex(f"{byte:02x}") for byte in character.encode("utf-8", "surrogatepass")))
     ways += _SPECIAL.get(character, [])
     return "(?:" + "|".join(ways) + ")"
+
+
+def redacted_file(text: str) -> str:
+    """A configuration file without the values of its secret settings, whatever their form.
+
+    A value reaches to the end of its line, and includes the following lines that are indented further, as in a list or a YAML block.
+    """
+    lines: list[str] = []
+    hidden_below: int | None = None
+    for line in text.split("\n"):
+        indent = len(line) - len(line.lstrip())
+        is_item = line.lstrip().startswith("- ")
+        if hidden_below is not None and line.strip() and indent + is_item > hidden_below:
+            continue
+        hidden_below = None
+        for setting in _SETTING.finditer(line):
+            if is_secret_name(setting["name"]):
+                line, hidden_below = line[: setting.end()] + MARK, indent + 2 * is_item
+                break
+        lines.append(line)
+    return "\n".join(lines)
+
+
+def redacted_files(data: Any) -> Any:
+    """Nested data, such as a task's arguments, in which each string of several lines counts as a configuration file."""
+    if isinstance(data, dict):
+        return {key: redacted_files(value) for key, value in data.items()}
+    if isinstance(data, list):
+        return [redacted_files(value) for value in data]
+    return redacted_file(data) if isinstance(data, str) and "\n" in data else data
 
 
 class Redactor:

@@ -110,3 +110,14 @@ def test_a_failure_that_cannot_be_recorded_is_told(monkeypatch):
     callback.v2_playbook_on_stats(None)
     (warning,) = warnings
     assert warning.startswith("No failure bundle was written. A failure could not be recorded: AttributeError")
+
+
+def test_a_secret_of_several_lines_in_a_files_content_is_redacted(tmp_path):
+    content = "port: 80\npassword: |\n  correct horse\n  battery staple\nuser: ann\n"
+    task = {"ansible.builtin.copy": {"content": content, "dest": str(tmp_path / "missing" / "file")}}
+    play = {"hosts": "localhost", "connection": "local", "gather_facts": False, "tasks": [task]}
+    assert run(tmp_path, json.dumps([play])).returncode == 2
+    (bundle,) = (tmp_path / "failures").iterdir()
+    text = "".join(path.read_text() for path in bundle.iterdir())
+    assert "user: ann" in text
+    assert "horse" not in text and "staple" not in text
