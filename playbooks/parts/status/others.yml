@@ -10,8 +10,7 @@
     agent_verify_seconds: 0
     __status_unasked: >-
       {{ groups | sutazai.platform.roles_with('verify', inventory_hostname) | selectattr('speaks', 'equalto', 'each')
-         | rejectattr('component', 'in', __status_said | default({}) | list + ([] if __status_firewalls else ['firewall'])) | list }}
-    __status_firewalls: "{{ groups['all'] | map('extract', hostvars) | map(attribute='firewall_enabled', default=false) | map('bool') | select }}"
+         | rejectattr('component', 'in', __status_said | default({}) | list) | list }}
   tasks:
     - name: Disable retries in the health checks
       ansible.builtin.set_fact:

@@ -16,6 +16,7 @@ except ImportError:  # only the controller reads the table, and it has PyYAML
     yaml = None  # type: ignore[assignment]  # never used without PyYAML
     LOADER = None
 
+FALSE_STRINGS = ("false", "no", "off", "0")
 COLLECTION = os.path.abspath(os.path.join(os.path.dirname(__file__), *[os.pardir] * 3))
 
 #: What only the hosts of a role's first group are asked for: those that have the state, not their clients.
@@ -198,7 +199,9 @@ def roles_on(groups: Groups, host: str, chosen: str = "") -> list[Role]:
 
 
 def _enabled(role: Role, variables: Mapping[str, Any]) -> bool:
-    return any(variables.get(name) for name in (role.only_if, role.or_if) if name)
+    values = (variables.get(name) for name in (role.only_if, role.or_if) if name)
+    # An INI inventory and -e give strings instead of booleans.
+    return any(value and not (isinstance(value, str) and value.lower() in FALSE_STRINGS) for value in values)
 
 
 def roles_with(

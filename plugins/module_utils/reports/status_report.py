@@ -91,7 +91,9 @@ def report(heard: Heard, groups: Groups) -> dict[str, dict[str, Any]]:
         answering = set(members(component, groups, "status_up_"))
         up = [host for host in hosts if host in answering]
         said = {host: heard[host]["said"][component.name] for host in up if component.name in heard[host]["said"]}
-        if component.groups == ("all",) and not said:  # no group shows whether the inventory uses it
+        if (
+            component.speaks == "each" and component.roles[0].only_if and not said
+        ):  # no group shows whether the inventory uses it
             continue
         ages, old = backups(component, groups, heard)
         row = each(hosts, up, said) if component.speaks == "each" else cluster(hosts, up, said)
