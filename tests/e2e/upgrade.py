@@ -110,7 +110,7 @@ def test_an_upgrade_from_the_released_commit_fails_no_request(lab):
         backlog = Backlog(ledger.edge)
         backlog.start()
         ledger.wait_for_service()
-        output("git", "-C", lab.checkout, "checkout", output("git", "-C", CHECKOUT, "rev-parse", "HEAD"))
+        output("git", "-C", lab.checkout, "checkout", "-")  # the commit that was HEAD when the test started
         make(lab, "lab")
         ledger.wait_for_service()
     backlog.finish()
