@@ -363,6 +363,47 @@ components:
         ask: [docker service ls]
       registrar: {units: [sutazai-registrar], drain_steps: {drain: 45}}
 
+  - name: application_redis
+    title: Applications' Redis
+    groups: [application_redis]
+    alone: true
+    speaks: each
+    roles:
+      application_redis:
+        only_if: applications
+
+  - name: application_network
+    title: Applications' networks
+    groups: [swarm_managers, agents]
+    speaks: each
+    roles:
+      application_network:
+        only_if: applications
+
+  - name: application_proxy
+    title: Applications' store proxy
+    groups: [swarm_managers, agents]
+    speaks: each
+    roles:
+      application_proxy:
+        only_if: applications
+
+  - name: application_postgresql
+    title: Applications' PgBouncer
+    groups: [swarm_managers, agents]
+    speaks: each
+    roles:
+      application_postgresql:
+        only_if: applications
+
+  - name: applications
+    title: Applications
+    groups: [swarm_managers, agents]
+    speaks: each
+    roles:
+      applications:
+        only_if: applications
+
   - name: models
     title: Models
     groups: [ollama]
