@@ -32,6 +32,14 @@ nav:
       - preflight.md
       - migration.md
       - redis-copier.md
+  - Applications:
+      - applications.md
+      - compose.md
+      - application-images.md
+      - application-stores.md
+      - application-routes.md
+      - application-networks.md
+      - application-operations.md
   - Operate:
       - operations.md
       - upgrades.md

@@ -12,7 +12,7 @@ from typing import Any
 
 import yaml
 
-from lab import builds, converge, variables
+from lab import applications, builds, converge, variables
 from lab.command import run
 from lab.console import Console
 from lab.errors import LabError
@@ -76,6 +76,7 @@ def ensure_inventory(console: Console, settings: Settings) -> None:
         _ansible(console, settings, "ansible-playbook", *arguments, failure="new_inventory failed.")
         if settings.size == "small":
             add_consumers(settings.inventory / "group_vars" / "gateways.yml")
+            applications.add(console, settings, HOSTS["small"])
         console.note(f"new_inventory wrote {settings.inventory.relative_to(settings.checkout)}")
     listed, containers = settings.host_files
     try:

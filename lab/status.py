@@ -30,6 +30,7 @@ class Component:
     groups: tuple[str, ...]
     connect: str
     credentials: str  # user, and the name of its secret in secrets.yml
+    optional: bool  # whether a variable enables it, which only the report shows
 
 
 @functools.cache
@@ -43,6 +44,7 @@ def components() -> tuple[Component, ...]:
             tuple(entry["groups"]),
             entry.get("connect", "-"),
             entry.get("credentials", "-"),
+            entry["speaks"] == "each" and "only_if" in next(iter(entry["roles"].values())),
         )
         for entry in entries
         if "speaks" in entry
@@ -56,6 +58,8 @@ def rows(settings: Settings, hosts: list[Host], up: set[str], report: Mapping[st
         members = [host for host in hosts if set(component.groups) & set(host.groups)]
         # As in the report: it is there where the first group has hosts.
         if not any(component.groups[0] in host.groups for host in members):
+            continue
+        if component.optional and component.key not in report:
             continue
         found = report.get(component.key, {})
         running = [host for host in members if host.name in up]

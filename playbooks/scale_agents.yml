@@ -12,6 +12,9 @@
 - name: Add the new Swarm nodes
   ansible.builtin.import_playbook: agents.yml
 
+- name: Prepare the new Swarm nodes for the applications
+  ansible.builtin.import_playbook: applications.yml
+
 # Before any ends: what the partitions of a host that leaves need is elsewhere then.
 - name: Reassign the work to the remaining workers
   ansible.builtin.import_playbook: workers.yml

@@ -47,6 +47,9 @@
 - name: Deploy Fabio
   ansible.builtin.import_playbook: fabio.yml
   vars: *connection
+- name: Deploy the applications
+  ansible.builtin.import_playbook: applications.yml
+  vars: *connection
 - name: Deploy monitoring and tracing
   ansible.builtin.import_playbook: observability.yml
   vars: *connection

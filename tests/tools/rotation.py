@@ -25,7 +25,8 @@ EVERY_RUN = frozenset(
         *("agent", "alertmanager", "artifact", "autoscaler", "backups", "base", "celery", "consul", "consul_service"),
         *("docker", "envoy_gateway", "exporter", "fabio", "guard", "haproxy", "keepalived", "ollama", "patroni"),
         *("pgbackrest", "pgbouncer", "pki", "prometheus", "rabbitmq", "redis", "registrar", "registry", "runtime"),
-        *("swarm", "firewall"),
+        *("swarm", "firewall", "applications", "application_network", "application_postgresql", "application_proxy"),
+        "application_redis",
     }
 )
 IN_ROTATION = {"envoy": "variants", "failover": "failover"}

@@ -1,0 +1,85 @@
+---
+# Deploys the services in the variable `applications`, with their stores, networks and proxies. Does nothing without that variable.
+# The edge's routes come from gateway.yml. See docs/applications.md.
+- name: Find the hosts that serve applications
+  hosts: "{{ ['swarm_managers', 'agents', 'application_redis', 'postgresql', 'rabbitmq'] | sutazai.platform.existing_groups(groups) }}"
+  gather_facts: false
+  tasks:
+    - name: Group the hosts that serve applications
+      ansible.builtin.group_by:
+        key: "applications_on_{{ item }}"
+      loop: "{{ group_names | intersect(['swarm_managers', 'agents', 'application_redis', 'postgresql', 'rabbitmq']) }}"
+      when: applications | default([], true) | length > 0
+      changed_when: false # a group in memory
+      tags: always
+
+- name: Deploy the applications' Redis servers
+  hosts: &redis "{{ 'applications_on_application_redis' | sutazai.platform.existing_groups(groups) }}"
+  become: true
+  any_errors_fatal: true
+  roles:
+    - role: sutazai.platform.application_redis
+      tags: &redis_tags [applications, application_redis]
+
+- name: Verify the applications' Redis servers
+  ansible.builtin.import_playbook: parts/verify.yml
+  vars: {verify_role: application_redis, verify_hosts: *redis}
+  tags: *redis_tags
+
+- name: Create the applications' databases
+  hosts: "{{ 'applications_on_postgresql' | sutazai.platform.existing_groups(groups) }}"
+  become: true
+  any_errors_fatal: true
+  tasks:
+    - name: Create the databases, users and extensions
+      ansible.builtin.include_role:
+        name: sutazai.platform.application_postgresql
+        tasks_from: databases
+        apply: {tags: &postgresql [applications, application_postgresql]}
+      tags: *postgresql
+
+- name: Create the applications' virtual hosts
+  hosts: "{{ 'applications_on_rabbitmq' | sutazai.platform.existing_groups(groups) }}"
+  become: true
+  any_errors_fatal: true
+  tasks:
+    - name: Create the virtual hosts and users
+      ansible.builtin.include_role:
+        name: sutazai.platform.application_proxy
+        tasks_from: rabbitmq
+        apply: {tags: &proxy [applications, application_proxy]}
+      tags: *proxy
+
+- name: Deploy the applications to the Swarm
+  hosts: &nodes "{{ ['applications_on_swarm_managers', 'applications_on_agents'] | sutazai.platform.existing_groups(groups) }}"
+  become: true
+  any_errors_fatal: true # a service must not start while one node lacks its files or its isolation
+  roles:
+    - role: sutazai.platform.application_network
+      tags: &network [applications, application_network]
+    - role: sutazai.platform.application_proxy
+      tags: *proxy
+    - role: sutazai.platform.application_postgresql
+      tags: *postgresql
+    - role: sutazai.platform.applications
+      tags: &services [applications, application_services]
+
+- name: Verify the applications' networks
+  ansible.builtin.import_playbook: parts/verify.yml
+  vars: {verify_role: application_network, verify_hosts: *nodes}
+  tags: *network
+
+- name: Verify the applications' store proxies
+  ansible.builtin.import_playbook: parts/verify.yml
+  vars: {verify_role: application_proxy, verify_hosts: *nodes}
+  tags: *proxy
+
+- name: Verify the applications' PgBouncers
+  ansible.builtin.import_playbook: parts/verify.yml
+  vars: {verify_role: application_postgresql, verify_hosts: *nodes}
+  tags: *postgresql
+
+- name: Verify the applications' services
+  ansible.builtin.import_playbook: parts/verify.yml
+  vars: {verify_role: applications, verify_hosts: *nodes}
+  tags: *services

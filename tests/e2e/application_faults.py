@@ -1,0 +1,100 @@
+"""Updates the lab's application `shop` and kills hosts under it. It runs only when it is named: pytest -s tests/e2e/application_faults.py"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import threading
+import time
+import uuid
+from dataclasses import dataclass, field
+
+import pytest
+
+from lab import installed
+from tests.e2e.ledger import RETRY_AFTER_SECONDS, Edge, eventually
+from tests.e2e.under_load import clients, docker, play, wait_until_healthy
+
+API = "/apps/shop/api/"
+STORE_CLIENTS = ("redis", "celery", "psycopg", "pika", "ollama")
+
+
+@dataclass
+class Requests:
+    edge: Edge
+    releases: list[str] = field(default_factory=list)
+    retried: int = 0
+    failed: list[object] = field(default_factory=list)
+
+    def send(self, method: str, stop: threading.Event) -> None:
+        while not stop.wait(0.2):
+            status, body = self.edge.request(method, API)
+            if status != 200:
+                self.retried += 1
+                time.sleep(RETRY_AFTER_SECONDS)
+                status, body = self.edge.request(method, API)
+            if status == 200:
+                self.releases.append(json.loads(body)["RELEASE"])
+            else:
+                self.failed.append((time.strftime("%T"), method, status, body[:100]))
+
+    def wait_for(self, number: int) -> None:
+        wanted = len(self.releases) + number
+        eventually(lambda: len(self.releases) >= wanted, "responses of the application")
+
+    def __str__(self) -> str:
+        return f"{len(self.releases)} responses, {self.retried} retried, {len(self.failed)} failed"
+
+
+@contextlib.contextmanager
+def load():
+    """Two clients send GET and two send POST. Each retries a failed request once."""
+    requests, stop = Requests(clients(timeout_seconds=20).edge), threading.Event()
+    threads = [threading.Thread(target=requests.send, args=(method, stop)) for method in ("GET", "POST") * 2]
+    for thread in threads:
+        thread.start()
+    try:
+        requests.wait_for(20)
+        yield requests
+    finally:
+        stop.set()
+        for thread in threads:
+            thread.join()
+
+
+def test_a_rolling_update_fails_no_request():
+    release = uuid.uuid4().hex
+    with load() as requests:
+        play("applications.yml", "--tags=application_services", "-e", f"lab_shop_release={release}")
+        requests.wait_for(20)
+    print(f"\nrolling update: {requests}")
+    assert requests.failed == []
+    assert set(requests.releases[-10:]) == {release}
+
+
+@pytest.mark.parametrize("host", installed.HOSTS["small"])
+def test_a_killed_host_fails_no_request_and_the_stores_resume(host):
+    text, resumed = uuid.uuid4().hex, {}
+    with load() as requests:
+
+        def use(client: str, text: str) -> dict:
+            status, body = requests.edge.request("GET", f"{API}{client}_client/{text}")
+            return json.loads(body) if status == 200 else {}
+
+        def wait_for_store(client: str) -> None:
+            eventually(lambda: resumed.update({client: use(client, uuid.uuid4().hex)}) or resumed[client], client)
+
+        assert all(use(client, text) for client in STORE_CLIENTS)
+        docker("kill", host)
+        killed, seconds = time.monotonic(), {}
+        try:
+            for client in STORE_CLIENTS:
+                wait_for_store(client)
+                seconds[client] = round(time.monotonic() - killed)
+            requests.wait_for(200)
+        finally:
+            docker("start", host)
+    print(f"\n{host} killed: {requests}; the stores responded, in this order, after {seconds} s")
+    wait_until_healthy()
+    assert requests.failed == []
+    assert [client for client, response in resumed.items() if text not in response.get("seen", [text])] == []

@@ -1,0 +1,33 @@
+"""GET /<function of clients.py>/<text> runs that client. Every other request returns the environment's settings."""
+
+import json
+import os
+import signal
+import sys
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+
+import clients
+
+
+class Handler(BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        name, _, text = self.path[1:].partition("/")
+        status, body = 200, {key: os.environ.get(key) for key in ("RELEASE", "PRICE_FORMAT")}
+        if text:
+            try:
+                body = getattr(clients, name)(text)
+            except Exception as error:
+                status, body = 500, {"error": repr(error)}
+        content = json.dumps(body).encode()
+        self.send_response(status)
+        self.send_header("Content-Length", str(len(content)))
+        self.end_headers()
+        self.wfile.write(content)
+
+    def do_POST(self):
+        self.do_GET()
+
+
+signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+ThreadingHTTPServer(("", 8080), Handler).serve_forever()

@@ -1,0 +1,3 @@
+CREATE EXTENSION IF NOT EXISTS pg_trgm;
+CREATE TABLE created_by (step text);
+INSERT INTO created_by VALUES ('init.sql');

@@ -1,0 +1,82 @@
+"""The sample applications of the three-host lab, used through the edge and from their containers."""
+
+from __future__ import annotations
+
+import json
+import shlex
+import uuid
+
+import pytest
+
+from tests.e2e.ledger import Edge
+from tests.e2e.test_firewall import PROBE, targets
+
+pytestmark = pytest.mark.hosts("application_redis")
+STORE_PORTS = (5432, 5672, 6379, 11434)
+
+
+@pytest.fixture
+def edge(platform, member) -> Edge:
+    ca_file = f"{member.variables['platform_state_directory']}/pki/ca.crt"
+    return Edge(member.variables["platform_vip"], ca_file, platform.secret("gateway_api_key"), timeout_seconds=120)
+
+
+def get(edge: Edge, path: str, **headers: str):
+    status, body = edge.request("GET", f"/apps/{path}", **headers)
+    assert status == 200, body
+    return json.loads(body)
+
+
+def containers(platform, service: str):
+    running = f"docker ps --quiet --filter label=com.docker.swarm.service.name={service}"
+    return [(node, container) for node in platform.group("agents") for container in node.run(running).split()]
+
+
+@pytest.mark.parametrize("client", ["redis", "celery", "psycopg", "pika", "ollama"])
+def test_an_unchanged_client_works_under_the_usual_name(edge, client):
+    text = uuid.uuid4().hex
+    assert get(edge, f"shop/api/{client}_client/{text}")["text"] == text
+
+
+@pytest.mark.parametrize("client", ["redis", "psycopg", "pika"])
+def test_the_same_store_name_and_login_lead_to_separate_data(edge, client):
+    shop, blog = uuid.uuid4().hex, uuid.uuid4().hex
+    get(edge, f"shop/api/{client}_client/{shop}")
+    seen = get(edge, f"blog/api/{client}_client/{blog}")["seen"]
+    assert blog in seen and shop not in seen
+
+
+def test_the_init_script_and_the_job_ran_once_in_order(edge):
+    assert get(edge, "shop/api/setup_steps/all") == ["init.sql", "migrate"]
+
+
+def test_the_environment_arrives_as_compose_would_pass_it(edge):
+    assert get(edge, "shop/api/")["PRICE_FORMAT"] == "$%.2f {{ as it is }}"
+
+
+def test_mounted_source_runs_and_calls_a_container_name(edge):
+    response = get(edge, "shop/planner/execute")
+    assert (response["role"], response["path"]) == ("plans", "/execute")
+    assert "RELEASE" in response["backend"]
+
+
+def test_only_a_route_with_its_own_authentication_needs_no_key(edge):
+    assert get(edge, "shop/planner/info", Authorization="Bearer own")["authorization"] == "Bearer own"
+    for path in ("shop/api/", "blog/api/", "shop/planner-2/"):
+        assert edge.request("GET", f"/apps/{path}", Authorization="Bearer own")[0] == 401
+
+
+def test_an_application_reaches_only_its_own_stores(platform, member):
+    shop = []
+    for node, container in containers(platform, "shop_api"):
+        for network in json.loads(node.run(f"docker inspect {container}"))[0]["NetworkSettings"]["Networks"].values():
+            shop += [(network["IPAddress"], 8080)]
+            shop += [(network["Gateway"], port) for port in STORE_PORTS if network["Gateway"]]
+    assert len(shop) > 2 * len(STORE_PORTS)
+    ((node, container),) = containers(platform, "blog_api")
+    own = node.run(f"docker exec {container} getent hosts redis").split()[0]
+    ports = {*STORE_PORTS, *(port for _, port in targets(platform))} - {53}
+    wanted = [*shop, *targets(platform), *((own, port) for port in ports)]
+    probe = f"docker exec --interactive {container} python -IS -c {shlex.quote(PROBE)}"
+    found = json.loads(node.run(probe, stdin=json.dumps(wanted)))
+    assert {(address, port) for address, port, _ in found} == {(own, 5432), (own, 5672), (own, 6379)}
