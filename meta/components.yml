@@ -35,7 +35,8 @@
 #     held_by          processes that may listen on the ports. Preflight checks only the entries that have this key
 #     group, where     limit the entry to one group, or to hosts whose variables have these values
 #     sources          who may connect: inventory groups, `agent_containers`, or `ssh_sources`, `edge_clients`, `data_clients` and `operators`,
-#                      which are the firewall's variables, or a variable of the role that ends in _groups. Without this key, only the host itself may connect
+#                      which are the firewall's variables, or a variable of the role that ends in _groups. Without this key, only the host itself may connect.
+#                      `application_hosts` stands for the Swarm hosts, if the variable `applications` is not empty
 #     protocols        tcp (the default), udp, or vrrp and esp, which have no ports
 #     published        true for a container's ports, which Docker publishes on random ports of the host
 #     purpose          a few words for the manual
@@ -379,6 +380,11 @@ components:
     roles:
       application_network:
         only_if: applications
+        # The role's own table opens these ports, so the entry lists none for the firewall.
+        ports: [{published: true, purpose: requests and metrics, sources: [fabio, monitoring]}]
+        units: [sutazai-application-network]
+        packages: [nftables]
+        ask: [nft list table inet sutazai_applications, docker network ls]
 
   - name: application_proxy
     title: Applications' store proxy

@@ -14,6 +14,7 @@ PAGE = CHECKOUT / "docs" / "ports.md"
 SOURCES = {
     "all": "every host",
     "agent_containers": "agent containers",
+    "application_hosts": "Swarm hosts, with `applications`",
     **{name: f"`firewall_{name}`" for name in ("ssh_sources", "edge_clients", "data_clients", "operators")},
 }
 #: Defaults that are expressions without a number. tests/unit/plugins/test_firewall_policy.py compares them with the rules.
@@ -36,7 +37,9 @@ def port_text(role: str, wanted: int | str) -> str:
 
 def row(role: components.Role, entry: components.Ports) -> list[str]:
     groups = [entry.group] if entry.group else ["all"] if "all" in role.groups else role.groups
-    ports = ", ".join(port_text(role.name, wanted) for wanted in entry.ports) or PROTOCOLS[entry.protocols[0]]
+    ports = ", ".join(port_text(role.name, wanted) for wanted in entry.ports) or PROTOCOLS.get(
+        entry.protocols[0], "each service"
+    )
     if "udp" in entry.protocols:
         ports += f" ({' and '.join(map(str.upper, entry.protocols))})"
     conditions = "".join(f", with `{name}: {value}`" for name, value in entry.where.items())

@@ -17,6 +17,9 @@ from .settings import SettingError
 #: Sources in meta/components.yml that stand for the variable firewall_<source>.
 VARIABLE_SOURCES = ("ssh_sources", "edge_clients", "data_clients", "operators")
 AGENT_CONTAINERS = "agent_containers"
+#: The Swarm hosts, if the inventory has applications.
+APPLICATION_HOSTS = "application_hosts"
+SWARM_GROUPS = ("swarm_managers", "agents")
 PORTLESS_PROTOCOLS = ("vrrp", "esp")
 #: The agent role's lists of servers, which an inventory may point outside the platform.
 AGENT_SERVERS = (
@@ -82,6 +85,9 @@ class Platform:
     def setting(self, host: str, name: str) -> tuple[Peers, ...]:
         return self.peers(name, self.variable(host, name, "firewall"))
 
+    def has_applications(self, host: str) -> bool:
+        return bool(self.variable(host, "applications", ""))
+
     def roles(self, host: str) -> list[components.Role]:
         return components.roles_on(self.groups, host, self.variable(host, "gateway_engine", "") or "")
 
@@ -107,6 +113,8 @@ class Platform:
 
 def inbound(platform: Platform, host: str) -> Iterator[Rule]:
     for role in platform.roles(host):
+        if role.only_if == "applications" and not platform.has_applications(host):
+            continue
         for entry in role.ports:
             if not entry.sources or (ports := platform.ports(host, role.name, entry)) is None:
                 continue
@@ -116,6 +124,8 @@ def inbound(platform: Platform, host: str) -> Iterator[Rule]:
                     peers += platform.setting(host, f"firewall_{source}")
                 elif source.endswith("_groups"):
                     peers += map(platform.group, settings.items(source, platform.variable(host, source, role.name)))
+                elif source == APPLICATION_HOSTS:
+                    peers += map(platform.group, SWARM_GROUPS if platform.has_applications(host) else ())
                 elif source != AGENT_CONTAINERS:
                     peers.append(platform.group(source))
             for protocol in entry.protocols:
@@ -216,5 +226,6 @@ def policy(platform: Platform, host: str) -> Policy:
         hosts=platform.group("all"),
         trusted=trusted,
         runs_agents="agent" in roles,
+        runs_applications="application_network" in roles and platform.has_applications(host),
         container_resolver=settings.address("docker_dns_address", resolver) if resolver else "",
     )

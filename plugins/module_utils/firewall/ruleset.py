@@ -17,6 +17,10 @@ DELETE = f"table {TABLE}\ndelete table {TABLE}\n"
 AGENT_BRIDGE = "docker0"
 DOCKER_BRIDGES = (AGENT_BRIDGE, "docker_gwbridge", "br-*")
 EPHEMERAL_PORTS = "32768-60999"
+APPLICATION_BRIDGES = "app-*"
+#: The applications' table sets this bit of the packet mark on what it allows. Without that table, the firewall stays closed.
+APPLICATION_MARK = "0x10000000"
+ALLOWED_FOR_APPLICATION = f'meta mark & {APPLICATION_MARK} != 0 accept comment "application_network"'
 FAMILIES = {4: "ip", 6: "ip6"}
 PROTOCOL_NUMBERS = {"vrrp": 112, "esp": 50}
 
@@ -53,6 +57,7 @@ class Policy:
     hosts: Peers
     trusted: tuple[Peers, ...]
     runs_agents: bool
+    runs_applications: bool
     container_resolver: str
 
 
@@ -92,6 +97,8 @@ def _input(policy: Policy) -> Iterator[str]:
         yield from (f'iifname "{bridge}" {dns}' for bridge in DOCKER_BRIDGES)
     if policy.runs_agents:
         yield f'iifname "{AGENT_BRIDGE}" goto agent_egress'
+    if policy.runs_applications:
+        yield f'iifname "{APPLICATION_BRIDGES}" {ALLOWED_FOR_APPLICATION}'
     yield 'meta nfproto ipv4 udp sport 67 udp dport 68 accept comment "DHCP"'
     yield 'ip6 daddr fe80::/10 udp dport 546 accept comment "DHCPv6"'
     yield from (f"{match} accept" for match in _matches(policy.trusted))
@@ -115,6 +122,8 @@ def _forward(policy: Policy) -> Iterator[str]:
 
 def _published(policy: Policy) -> Iterator[str]:
     yield from (f"{match} accept" for match in _matches(policy.trusted))
+    if policy.runs_applications:
+        yield f'oifname "{APPLICATION_BRIDGES}" {ALLOWED_FOR_APPLICATION}'
     yield from (f'oifname "{AGENT_BRIDGE}" {line}' for line in _accept(policy, "container"))
     yield from _accept(policy, "extra", port="ct original proto-dst")
     yield "counter drop"
