@@ -13,9 +13,11 @@ description:
   - Needs no facts and no connection.
 options:
   _terms:
-    description: V(members) returns the addresses of the play's hosts by group instead, for M(sutazai.platform.firewall_info).
+    description:
+      - V(members) returns the addresses of the play's hosts by group instead, for M(sutazai.platform.firewall_info).
+      - V(applications), followed by the result of P(sutazai.platform.applications#lookup), returns the policy for M(sutazai.platform.application_network).
     type: list
-    elements: str
+    elements: raw
 """
 
 EXAMPLES = r"""
@@ -38,13 +40,16 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
+from ansible_collections.sutazai.platform.plugins.module_utils.application_network.policy import (
+    policy as application_policy,
+)
 from ansible_collections.sutazai.platform.plugins.module_utils.common.components import COLLECTION
 from ansible_collections.sutazai.platform.plugins.module_utils.firewall import policy, ruleset
 from ansible_collections.sutazai.platform.plugins.module_utils.firewall.settings import SettingError
 
 
 class LookupModule(LookupBase):
-    def run(self, terms: list[str], variables: Mapping[str, Any] | None = None, **options: Any) -> list[Any]:
+    def run(self, terms: list[Any], variables: Mapping[str, Any] | None = None, **options: Any) -> list[Any]:
         own = variables or {}
         host, hostvars = str(own["inventory_hostname"]), own["hostvars"]
 
@@ -70,6 +75,8 @@ class LookupModule(LookupBase):
             platform = policy.Platform(own["groups"], variable)
             if list(terms) == ["members"]:
                 return [platform.members(own["ansible_play_hosts_all"])]
+            if terms and terms[0] == "applications":
+                return [application_policy(platform, host, terms[1])]
             rules = ruleset.render(policy.policy(platform, host))
         except SettingError as error:
             raise AnsibleError(str(error)) from None

@@ -1,0 +1,131 @@
+# Apache License 2.0 (see LICENSE)
+"""Describes an application's Docker networks, and compares them with those that exist. Pure."""
+
+from __future__ import annotations
+
+import ipaddress
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from .rules import Application
+
+LABEL = "sutazai.application"
+INTERFACE = "com.docker.network.bridge.name"
+REDEPLOY = "Restore the setting, or deploy the application with `state: absent` first, which keeps its data."
+
+Network = Mapping[str, Any]
+
+
+def node_network(application: Application) -> dict[str, Any]:
+    """The config-only network from which Docker creates the bridge on a node."""
+    network = application["network"]
+    return {
+        "Name": f"{network['bridge']}_config",
+        "ConfigOnly": True,
+        "IPAM": {"Driver": "default", "Config": [{"Subnet": network["bridge_subnet"], "Gateway": network["gateway"]}]},
+        "Options": {INTERFACE: network["interface"]},
+        "Labels": {LABEL: application["name"]},
+    }
+
+
+def swarm_networks(application: Application, encrypted: bool) -> list[dict[str, Any]]:
+    network = application["network"]
+    overlay = {
+        "Name": network["overlay"],
+        "Driver": "overlay",
+        "Internal": True,
+        "IPAM": {"Driver": "default", "Config": [{"Subnet": network["overlay_subnet"]}]},
+        "Options": {"encrypted": ""} if encrypted else {},
+        "Labels": {LABEL: application["name"]},
+    }
+    # Docker rejects labels on a network that takes its settings from another network.
+    source = {"Network": node_network(application)["Name"]}
+    return [overlay, {"Name": network["bridge"], "Driver": "bridge", "Scope": "swarm", "ConfigFrom": source}]
+
+
+def owner(network: Network) -> str:
+    """The name of the application to which a network belongs, or an empty string."""
+    if network.get("Scope") == "swarm" and _source(network) == f"{network['Name']}_config":
+        return str(network["Name"]).removesuffix("_bridge")
+    return str((network.get("Labels") or {}).get(LABEL, ""))
+
+
+def _source(network: Network) -> str:
+    return str((network.get("ConfigFrom") or {}).get("Network", ""))
+
+
+def _subnets(network: Network) -> list[str]:
+    return [one["Subnet"] for one in (network.get("IPAM") or {}).get("Config") or [] if one.get("Subnet")]
+
+
+def isolated(applications: Sequence[Application], existing: Sequence[Network]) -> list[Application]:
+    """The applications that need rules. An absent application keeps closed rules while the node has its network."""
+    found = [one for one in applications if one["state"] == "present"]
+    absent = {one["name"] for one in applications if one["state"] == "absent"}
+    for network in sorted(existing, key=lambda one: str(one["Name"])):
+        if network.get("ConfigOnly") and owner(network) in absent:
+            config = network["IPAM"]["Config"][0]
+            deployed = {
+                "interface": network["Options"][INTERFACE],
+                "bridge_subnet": config["Subnet"],
+                "gateway": config["Gateway"],
+            }
+            found.append({"name": owner(network), "network": deployed, "ports": {}, "egress": []})
+    return found
+
+
+def _changes(name: str, wanted: Network, found: Network) -> Iterator[str]:
+    options, found_options = wanted.get("Options", {}), found.get("Options") or {}
+    if owner(found) != name:
+        yield f"The Docker network {found['Name']} does not belong to the application {name}. Remove the network, or rename the application."
+    elif _source(wanted):
+        return
+    elif _subnets(found) != _subnets(wanted) or options.get(INTERFACE) != found_options.get(INTERFACE):
+        yield (
+            f"The slot or platform_applications_subnet of the application {name} has changed: {found['Name']} has "
+            f"{', '.join(_subnets(found))} instead of {_subnets(wanted)[0]}. {REDEPLOY}"
+        )
+    elif ("encrypted" in options) != ("encrypted" in found_options):
+        yield f"application_network_encrypted has changed since the application {name} was deployed. {REDEPLOY}"
+    elif wanted.get("Internal") and not found.get("Internal"):
+        yield f"The Docker network {found['Name']} is not internal. Deploy the application {name} with `state: absent` first."
+
+
+def _overlaps(application: Application, existing: Sequence[Network], routes: Sequence[Network]) -> Iterator[str]:
+    name, network = application["name"], application["network"]
+    used = {
+        subnet: f"the Docker network {one['Name']}"
+        for one in existing
+        if owner(one) != name
+        for subnet in _subnets(one)
+    }
+    for own in (ipaddress.IPv4Network(network[key]) for key in ("bridge_subnet", "overlay_subnet")):
+        # A wider route through a router, such as 172.16.0.0/12, does not show that the subnet is in use.
+        routed = {
+            route["dst"]: f"the route to {route['dst']}"
+            for route in routes
+            if route["dst"] != "default"
+            and route.get("dev") != network["interface"]
+            and ("gateway" not in route or ipaddress.IPv4Network(route["dst"]).subnet_of(own))
+        }
+        for subnet, user in {**routed, **used}.items():
+            if ":" not in subnet and own.overlaps(ipaddress.IPv4Network(subnet, strict=False)):
+                yield f"The subnet {own} of the application {name} overlaps {user}. Set another slot or platform_applications_subnet."
+
+
+def problems(
+    applications: Sequence[Application], encrypted: bool, existing: Sequence[Network], routes: Sequence[Network]
+) -> list[str]:
+    """What prevents a deployment. `routes` is the output of `ip -json route`."""
+    found = [
+        f"The application {name} is deployed, but `applications` does not list it. List it again, with `state: absent` to remove it."
+        for name in sorted({owner(one) for one in existing} - {one["name"] for one in applications} - {""})
+    ]
+    for application in applications:
+        if application["state"] == "present":
+            for wanted in (node_network(application), *swarm_networks(application, encrypted)):
+                for one in existing:
+                    if one["Name"] == wanted["Name"]:
+                        found += _changes(application["name"], wanted, one)
+            found += _overlaps(application, existing, routes)
+    return found

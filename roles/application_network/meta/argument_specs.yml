@@ -1,0 +1,32 @@
+---
+argument_specs:
+  main:
+    short_description: Create and isolate the applications' networks
+    description:
+      - >-
+        Gives each application an internal overlay network and a bridge on each Swarm host. An nftables table limits the application to its own
+        services, its stores, the host's DNS forwarder and its C(egress) list. The table does not depend on C(firewall_enabled).
+    options: &options
+      application_network_applications:
+        description: The applications, as the lookup C(sutazai.platform.applications) returns them.
+        type: list
+        elements: dict
+        default: "{{ query('sutazai.platform.applications', 'stores') }}"
+      application_network_encrypted:
+        description: Whether the overlay networks use IPsec. It cannot be changed while an application is deployed.
+        type: bool
+        default: true
+      application_network_managers:
+        description: The Swarm's managers.
+        type: list
+        elements: str
+        default: "{{ groups['swarm_managers'] }}"
+  preflight:
+    short_description: Verify that the inventory fits the deployed applications, without changing anything
+    options: *options
+  remove:
+    short_description: Remove the networks and rules of absent applications, after their services are removed
+    options: *options
+  verify:
+    short_description: Verify that the networks and the rules match the inventory
+    options: *options
