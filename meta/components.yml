@@ -372,6 +372,14 @@ components:
     roles:
       application_redis:
         only_if: applications
+        memory_mb: 64
+        ports:
+          - {ports: [16400-16527], purpose: one Redis for each application, sources: [application_redis, application_hosts],
+             tls: true, auth: host certificate and password}
+          - {ports: [26400-26527], purpose: Sentinel, sources: [application_redis], tls: true, auth: host certificate and password}
+        units: [application-redis, "application-redis@*", "application-redis-sentinel@*"]
+        packages: ["redis*"]
+        drain_steps: {drain: 70}
 
   - name: application_network
     title: Applications' networks

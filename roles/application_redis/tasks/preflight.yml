@@ -1,0 +1,23 @@
+---
+- name: Read the plan
+  ansible.builtin.import_tasks: plan.yml
+
+- name: Look for existing Redis servers
+  sutazai.platform.files:
+    files: []
+    look_for: >-
+      {%- set paths = [] -%}
+      {%- for name in __application_redis_plan.stopped -%}
+      {%- set _ = paths.extend([__application_redis_etc ~ '/' ~ name, __application_redis_lib ~ '/' ~ name]) -%}
+      {%- endfor -%}
+      {%- for name, instance in __application_redis_plan.present.items() -%}
+      {%- set _ = paths.extend([__application_redis_lib ~ '/' ~ name ~ '/server', __application_redis_lib ~ '/' ~ name ~ '/port-' ~ instance.port]) -%}
+      {%- endfor -%}
+      {{ paths }}
+  register: __application_redis_found
+
+- name: Validate the hosts and the Redis settings
+  ansible.builtin.assert:
+    that: __application_redis_problems | length == 0
+    fail_msg: "{{ __application_redis_problems | join(' ') }}"
+    quiet: true

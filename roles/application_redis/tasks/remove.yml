@@ -1,0 +1,15 @@
+---
+# The sentinel stops first, so that it starts no failover.
+- name: Stop and disable the Redis servers that are no longer needed
+  sutazai.platform.clustered_service:
+    name: "{{ item | join('@') }}"
+    state: stopped
+    enabled: false
+  loop: >-
+    {{ ['application-redis-sentinel', 'application-redis']
+       | product(__application_redis_found.found_paths | select('match', __application_redis_etc) | map('basename')) | list }}
+
+- name: Remove their configuration, and their data if delete_data is set
+  sutazai.platform.files:
+    files: "{{ __application_redis_unwanted }}"
+  when: __application_redis_unwanted | length > 0

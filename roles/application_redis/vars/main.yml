@@ -1,0 +1,48 @@
+---
+__application_redis_user: application-redis
+__application_redis_etc: /etc/application-redis
+__application_redis_lib: /var/lib/application-redis
+# Debian's redis-server is a link to this program. Its own package would also start a server on port 6379.
+__application_redis_program: /usr/bin/redis-check-rdb
+__application_redis_containers: [container, docker, lxc, podman, systemd-nspawn, containerd]
+# tasks/plan.yml sets __application_redis_plan. Loops use names, so that no password appears in their output.
+__application_redis_names: "{{ __application_redis_plan.present | list }}"
+__application_redis_server_units: "{{ __application_redis_names | map('regex_replace', '^', 'application-redis@') | list }}"
+__application_redis_sentinel_units: "{{ __application_redis_names | map('regex_replace', '^', 'application-redis-sentinel@') | list }}"
+# The next two are for the application in the loop variable `item`.
+__application_redis_instance: "{{ __application_redis_plan.present[item] }}"
+__application_redis_nodes: >-
+  {%- set nodes = [] -%}
+  {%- for member in application_redis_members -%}
+  {%- set _ = nodes.append({'name': member, 'host': hostvars[member].platform_address, 'port': __application_redis_instance.port}) -%}
+  {%- endfor -%}
+  {{ nodes }}
+# In check mode, the applications whose units a real run would have started.
+__application_redis_not_started: >-
+  {{ application_redis_members | map('extract', hostvars) | map(attribute='__application_redis_service', default={})
+     | map(attribute='results', default=[]) | flatten | selectattr('started') | map(attribute='item') | map('split', '@') | map('last') | list
+     if ansible_check_mode else [] }}
+__application_redis_shared_files:
+  - {path: "{{ __application_redis_etc }}", state: directory, mode: "0755"}
+  - {path: "{{ __application_redis_lib }}", state: directory, mode: "0755"}
+  - path: /etc/systemd/system/application-redis.service
+    content: "{{ lookup('sutazai.platform.template', 'marker.service.j2') }}"
+  - path: /etc/systemd/system/application-redis@.service
+    content: "{{ lookup('sutazai.platform.template', 'instance.service.j2', template_vars={'sentinel': false}) }}"
+  - path: /etc/systemd/system/application-redis-sentinel@.service
+    content: "{{ lookup('sutazai.platform.template', 'instance.service.j2', template_vars={'sentinel': true}) }}"
+  - path: "{{ application_redis_tls_reload_directory }}/application-redis"
+    content: "{{ lookup('sutazai.platform.template', 'renew.sh.j2') }}"
+    mode: "0755"
+__application_redis_files: "{{ lookup('sutazai.platform.template', 'files.json.j2') | from_json }}"
+__application_redis_problems: >-
+  {{ __application_redis_plan.problems + (lookup('sutazai.platform.template', 'problems.txt.j2') or '').splitlines() | select | list }}
+__application_redis_unwanted: >-
+  {%- set files = [] -%}
+  {%- for path in __application_redis_found.found_paths -%}
+  {%- if path | dirname == __application_redis_etc
+         or path | dirname == __application_redis_lib and path | basename in __application_redis_plan.deleted -%}
+  {%- set _ = files.append({'path': path, 'state': 'absent'}) -%}
+  {%- endif -%}
+  {%- endfor -%}
+  {{ files }}
