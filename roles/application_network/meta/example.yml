@@ -4,5 +4,7 @@
   hosts: swarm_managers:agents
   become: true
   any_errors_fatal: true
+  vars:
+    application_network_encrypted: true
   roles:
     - sutazai.platform.application_network
