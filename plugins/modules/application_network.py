@@ -83,6 +83,9 @@ def remove(module: AnsibleModule, engine: Engine, unwanted: Sequence[networks.Ne
             except EngineRefused as error:
                 if error.status == 404:
                     break
+                if network.get("ConfigOnly") and not networks.is_used(network, engine.get("/networks")):
+                    module.warn(f"Docker keeps the unused network {network['Name']}, which has no effect: {error}")
+                    break
                 if time.monotonic() > deadline:
                     module.fail_json(
                         msg=f"Cannot remove the network {network['Name']}, so its application stays isolated: {error}. "
@@ -107,7 +110,9 @@ def validate(module: AnsibleModule, machine: host.Host, existing: Sequence[netwo
 def converge(module: AnsibleModule) -> tuple[list[str], dict[str, str]]:
     policy, manager = module.params["policy"], module.params["manager"]
     engine, machine = Engine(module.params["socket"]), host.Host(module)
-    existing = [] if module.check_mode and not engine.there() else engine.get("/networks")
+    listed = [] if module.check_mode and not engine.there() else engine.get("/networks")
+    addresses = machine.addresses()
+    existing = networks.without_leftovers(listed, addresses)
     validate(module, machine, existing)
 
     wanted: list[dict[str, Any]] = []
@@ -115,7 +120,7 @@ def converge(module: AnsibleModule) -> tuple[list[str], dict[str, str]]:
         if one["state"] == "present":
             wanted.append(networks.node_network(one))
             wanted += networks.swarm_networks(one, module.params["encrypted"]) if manager else []
-    missing = [one for one in wanted if one["Name"] not in {network["Name"] for network in existing}]
+    missing = [one for one in wanted if one["Name"] not in {network["Name"] for network in listed}]
     absent = {one["name"] for one in policy["applications"] if one["state"] == "absent"}
     unwanted = [
         one
@@ -130,7 +135,7 @@ def converge(module: AnsibleModule) -> tuple[list[str], dict[str, str]]:
     checks = {
         "the loaded rules differ from the inventory" if before else "no rules are loaded": before != after,
         "the rules for the next boot differ from the inventory": not machine.is_saved(ruleset, gateways),
-        "the gateway addresses differ from the inventory": machine.addresses() != set(gateways),
+        "the gateway addresses differ from the inventory": addresses != set(gateways),
     }
     differences = [text for text, differs in checks.items() if differs]
     if not module.check_mode:

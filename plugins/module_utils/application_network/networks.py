@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import ipaddress
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 from .rules import Application
@@ -17,10 +17,10 @@ Network = Mapping[str, Any]
 
 
 def node_network(application: Application) -> dict[str, Any]:
-    """The config-only network from which Docker creates the bridge on a node."""
+    """The config-only network from which Docker creates the bridge on a node. Its name covers all its settings."""
     network = application["network"]
     return {
-        "Name": f"{network['bridge']}_config",
+        "Name": "{bridge}_{interface}_{gateway}".format(**network),
         "ConfigOnly": True,
         "IPAM": {"Driver": "default", "Config": [{"Subnet": network["bridge_subnet"], "Gateway": network["gateway"]}]},
         "Options": {INTERFACE: network["interface"]},
@@ -45,7 +45,7 @@ def swarm_networks(application: Application, encrypted: bool) -> list[dict[str, 
 
 def owner(network: Network) -> str:
     """The name of the application to which a network belongs, or an empty string."""
-    if network.get("Scope") == "swarm" and _source(network) == f"{network['Name']}_config":
+    if _source(network).startswith(f"{network['Name']}_app-"):
         return str(network["Name"]).removesuffix("_bridge")
     return str((network.get("Labels") or {}).get(LABEL, ""))
 
@@ -56,6 +56,24 @@ def _source(network: Network) -> str:
 
 def _subnets(network: Network) -> list[str]:
     return [one["Subnet"] for one in (network.get("IPAM") or {}).get("Config") or [] if one.get("Subnet")]
+
+
+def is_used(network: Network, existing: Sequence[Network]) -> bool:
+    return any(_source(one) == network["Name"] for one in existing)
+
+
+def without_leftovers(existing: Sequence[Network], gateways: Collection[str]) -> list[Network]:
+    """After a crash, Docker may never release a config-only network (moby/libnetwork#2295).
+
+    Such a network does not count as deployed once nothing uses it and its gateway address is removed.
+    """
+    return [
+        one
+        for one in existing
+        if not (one.get("ConfigOnly") and owner(one))
+        or one["IPAM"]["Config"][0].get("Gateway") in gateways
+        or is_used(one, existing)
+    ]
 
 
 def isolated(applications: Sequence[Application], existing: Sequence[Network]) -> list[Application]:
@@ -125,7 +143,8 @@ def problems(
         if application["state"] == "present":
             for wanted in (node_network(application), *swarm_networks(application, encrypted)):
                 for one in existing:
-                    if one["Name"] == wanted["Name"]:
+                    same_kind = wanted.get("ConfigOnly") and one.get("ConfigOnly")
+                    if one["Name"] == wanted["Name"] or (same_kind and owner(one) == application["name"]):
                         found += _changes(application["name"], wanted, one)
             found += _overlaps(application, existing, routes)
     return found

@@ -13,4 +13,6 @@
     policy: "{{ __application_network_policy }}"
     encrypted: "{{ application_network_encrypted }}"
     remove_absent: true
-  when: not __application_network_is_manager
+  when:
+    - not __application_network_is_manager
+    - application_network_managers | intersect(ansible_play_hosts) | length > 0 # otherwise the services may still exist

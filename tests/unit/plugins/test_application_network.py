@@ -102,3 +102,10 @@ def test_an_absent_application_stays_isolated_while_its_network_exists():
     (kept,) = networks.isolated(absent, deployed(application()))
     assert (kept["network"]["interface"], kept["ports"], kept["egress"]) == ("app-0", {}, [])
     assert networks.isolated(absent, []) == []
+
+
+def test_a_network_that_docker_cannot_release_does_not_count_as_deployed():
+    config, _overlay, bridge = deployed(application())
+    assert networks.without_leftovers([config], set()) == []
+    assert networks.without_leftovers([config], {"172.28.0.1"}) == [config]
+    assert networks.without_leftovers([config, bridge], set()) == [config, bridge]
