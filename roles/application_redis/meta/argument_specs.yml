@@ -13,6 +13,7 @@ argument_specs:
         type: list
         elements: dict
         default: "{{ query('sutazai.platform.applications', 'stores') }}"
+        no_log: true
       application_redis_members:
         description: Hosts that run the servers. Use at least 3, or 1 for a trial.
         type: list

@@ -2,7 +2,7 @@
 - name: Read the plan
   ansible.builtin.import_tasks: plan.yml
 
-- name: Look for existing Redis servers
+- name: Check which Redis servers exist
   sutazai.platform.files:
     files: []
     look_for: >-

@@ -9,7 +9,7 @@
     {{ ['application-redis-sentinel', 'application-redis']
        | product(__application_redis_found.found_paths | select('match', __application_redis_etc) | map('basename')) | list }}
 
-- name: Remove their configuration, and their data if delete_data is set
+- name: Remove the configuration of these servers, and the data if delete_data is set
   sutazai.platform.files:
     files: "{{ __application_redis_unwanted }}"
   when: __application_redis_unwanted | length > 0

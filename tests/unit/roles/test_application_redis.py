@@ -31,7 +31,7 @@ def shop(*arguments: str, settings: object = None, port: int = 16417, **more: ob
 
 
 def role(applications: list[dict[str, Any]], members: int = 3, found: tuple[str, ...] = (), **more: object) -> Role:
-    hosts = {f"host-{n}": {"platform_address": f"127.0.0.{n}"} for n in range(1, members + 1)}
+    hosts = {f"host-{n}": {"platform_address": f"127.0.1.{n}"} for n in range(1, members + 1)}
     inventory = {
         "inventory_hostname": "host-1",
         "groups": {"application_redis": list(hosts)},
