@@ -177,7 +177,7 @@ components:
         ports:
           # The migration playbooks run on a Consul server.
           - {held_by: [postgres], ports: [patroni_postgresql_port],
-             purpose: PostgreSQL, sources: [postgresql, backup, consul_servers, data_clients], tls: true, auth: password}
+             purpose: PostgreSQL, sources: [postgresql, backup, consul_servers, data_clients, application_hosts], tls: true, auth: password}
           - {held_by: [patroni], ports: [patroni_rest_port],
              purpose: API and metrics, sources: [postgresql, backup, consul_servers, monitoring], tls: true, auth: none for reading}
         units: [patroni, "postgresql@*", patroni-partitions]
@@ -405,10 +405,13 @@ components:
   - name: application_postgresql
     title: Applications' PgBouncer
     groups: [swarm_managers, agents]
+    alone: true
     speaks: each
     roles:
       application_postgresql:
         only_if: applications
+        units: ["sutazai-application-postgresql@*"]
+        packages: [pgbouncer]
 
   - name: applications
     title: Applications

@@ -58,6 +58,7 @@ patroni_ignore_slots: []
 patroni_member_slots_ttl_minutes: 30
 patroni_hba: "{{ ['hostssl all all ' ~ platform_subnet ~ ' scram-sha-256'] }}"
 patroni_hba_default: "{{ __patroni_hba_default }}"
+patroni_hba_application_sources: "{{ [platform_subnet] if applications | default([], true) | length > 0 else [] }}"
 
 # The archive of the log, and copies of the database, by pgBackRest
 patroni_backup_stanza: "{{ patroni_scope if groups['backup'] | default([]) | length > 0 else '' }}"

@@ -252,6 +252,13 @@ argument_specs:
         type: list
         default: '{{ __patroni_hba_default }}'
         elements: str
+      patroni_hba_application_sources:
+        description: >-
+          Networks from which the roles of C(applications) may connect, each to its own database only. These rules precede all others.
+          If the list is empty, there are no such rules.
+        type: list
+        default: '{{ [platform_subnet] if applications | default([], true) | length > 0 else [] }}'
+        elements: str
       patroni_backup_stanza: &patroni_backup_stanza
         description: >-
           The pgBackRest stanza used to archive WAL, create replicas and restore the cluster. If empty, pgBackRest is not used for any of these tasks.

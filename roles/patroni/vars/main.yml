@@ -35,6 +35,13 @@ __patroni_hba_default: >-
   {{ lines + ['host all ' ~ [patroni_superuser, patroni_replication_user, patroni_rewind_user] | join(',') ~ ' all reject',
               'hostssl all all 127.0.0.1/32 scram-sha-256'] }}
 
+# PUBLIC may connect to most databases, so these rules confine each application's role to the database of the same name.
+__patroni_hba_applications: >-
+  {{ patroni_hba_application_sources | map('regex_replace', '^', 'hostssl sameuser +sutazai_applications ')
+     | map('regex_replace', '$', ' scram-sha-256') | list
+     + ['local sameuser +sutazai_applications scram-sha-256', 'local all +sutazai_applications reject', 'host all +sutazai_applications all reject']
+     if patroni_hba_application_sources else [] }}
+
 # The kept configuration in Consul: what all members share. Per-host settings are in config.yml.
 __patroni_dynamic:
   ttl: "{{ patroni_ttl_seconds | int }}"

@@ -23,7 +23,9 @@
     - name: List the databases that need the authentication function
       community.postgresql.postgresql_query:
         login_db: postgres
-        query: SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate ORDER BY 1
+        query: >-
+          SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate
+          AND datdba NOT IN (SELECT member FROM pg_auth_members WHERE roleid = to_regrole('sutazai_applications')) ORDER BY 1
       register: __pgbouncer_live_databases
       when: __pgbouncer_version is version('1.19', '<')
 

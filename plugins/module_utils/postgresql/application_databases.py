@@ -1,0 +1,181 @@
+# Apache License 2.0 (see LICENSE)
+"""Creates and deletes the role and the database of an application, which have the same name."""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import closing
+from typing import Any
+
+from ansible_collections.sutazai.platform.plugins.module_utils.partitions.session import DatabaseError, Session, driver
+from ansible_collections.sutazai.platform.plugins.module_utils.postgresql import scram
+
+Database = Mapping[str, Any]
+
+# The roles patroni and pgbouncer recognise an application's objects by this group.
+GROUP = "sutazai_applications"
+# A new database's comment starts with this text and lists the completed scripts, until all scripts have run.
+INITIALIZING = "Initializing. Completed init files: "
+
+
+def _identifier(name: str) -> str:
+    return '"' + name.replace('"', '""') + '"'
+
+
+def _progress(name: str, completed: list[str]) -> str:
+    text = (INITIALIZING + json.dumps(completed)).replace("\\", "\\\\").replace("'", "''")
+    return f"COMMENT ON DATABASE {_identifier(name)} IS E'{text}'"
+
+
+class Cluster:
+    """The leader. Methods that change it yield a description of each change, and only describe it in check mode."""
+
+    def __init__(self, socket_directory: str, port: int, superuser: str, check_mode: bool) -> None:
+        self.address = {"host": socket_directory, "port": port, "connect_timeout": 10}
+        self.superuser, self.check_mode = superuser, check_mode
+        self.session = self._as_superuser("postgres")
+
+    def _as_superuser(self, database: str) -> Session:
+        # The database's owner can set defaults for these parameters, which must not apply to the superuser.
+        options = "-c search_path=pg_catalog -c role=none -c default_transaction_read_only=off"
+        return Session(**self.address, user=self.superuser, dbname=database, options=options)
+
+    def _change(self, *statements: str) -> None:
+        """Runs the statements in one transaction."""
+        if not self.check_mode:
+            self.session.run("; ".join(statements))
+
+    def _members(self) -> set[str]:
+        query = "SELECT pg_get_userbyid(member)::text FROM pg_auth_members WHERE roleid = to_regrole(%s)"
+        return {row[0] for row in self.session.rows(query, (GROUP,))}
+
+    def _role_exists(self, name: str) -> bool:
+        return bool(self.session.rows("SELECT 1 FROM pg_roles WHERE rolname = %s", (name,)))
+
+    def _owner(self, name: str) -> str:
+        rows = self.session.rows("SELECT pg_get_userbyid(datdba)::text FROM pg_database WHERE datname = %s", (name,))
+        return str(rows[0][0]) if rows else ""
+
+    def confines_applications(self) -> bool:
+        """Whether pg_hba.conf keeps the applications out of other databases, to which PUBLIC may connect."""
+        query = """SELECT DISTINCT type FROM pg_hba_file_rules
+                   WHERE %s = ANY (user_name) AND database = '{all}' AND auth_method = 'reject'"""
+        return {row[0] for row in self.session.rows(query, (f"+{GROUP}",))} >= {"local", "host"}
+
+    def problems(self, databases: Sequence[Database], expected_extensions: Sequence[str]) -> Iterator[str]:
+        available = {row[0] for row in self.session.rows("SELECT name::text FROM pg_available_extensions")}
+        members = self._members()
+        for database in databases:
+            name = database["name"]
+            if (self._role_exists(name) and name not in members) or self._owner(name) not in ("", name):
+                yield f"The role or database {name} exists, but does not belong to an application. Rename it or the application."
+            for extension in sorted(set(database["extensions"]) - available - set(expected_extensions)):
+                remedy = "Debian packages pgvector from Debian 13 on. " if extension == "vector" else ""
+                yield (
+                    f"The extension {extension} of {name} is not available. {remedy}Install it on every PostgreSQL "
+                    "member, or run the application's own server with stores: {<service>: none}."
+                )
+
+    def delete(self, name: str) -> Iterator[str]:
+        if self._owner(name):
+            self._change(f"DROP DATABASE {_identifier(name)} WITH (FORCE)")
+            yield f"drop the database {name}"
+        if self._role_exists(name):
+            self._change(f"DROP ROLE {_identifier(name)}")
+            yield f"drop the role {name}"
+
+    def create(self, database: Database) -> Iterator[str]:
+        name = database["name"]
+        yield from self._role(name, database["password"], database["connection_limit"])
+        usable = self.session.rows("SELECT 1 FROM pg_database WHERE datname = %s AND datallowconn", (name,))
+        if not usable:
+            self._open_database(name)
+            yield f"create the database {name}"
+            if self.check_mode:
+                yield from (f"create the extension {extension} in {name}" for extension in database["extensions"])
+                yield from (f"run {script['name']} in {name}" for script in database["scripts"])
+                return
+        if self.session.rows("SELECT has_database_privilege('public', %s, 'CONNECT')", (name,))[0][0]:
+            self._change(f"REVOKE ALL ON DATABASE {_identifier(name)} FROM PUBLIC")
+            yield f"revoke the privileges of PUBLIC on {name}"
+        yield from self._extensions(name, database["extensions"])
+        yield from self._scripts(database)
+
+    def _role(self, name: str, password: str, limit: int) -> Iterator[str]:
+        attributes = (
+            f"LOGIN NOSUPERUSER NOCREATEDB NOCREATEROLE NOREPLICATION NOBYPASSRLS CONNECTION LIMIT {limit:d} "
+            f"PASSWORD '{scram.verifier(password, os.urandom(16))}'"
+        )
+        rows = self.session.rows(
+            """SELECT rolpassword, rolconnlimit,
+                      rolcanlogin AND NOT (rolsuper OR rolcreatedb OR rolcreaterole OR rolreplication OR rolbypassrls)
+               FROM pg_authid WHERE rolname = %s""",
+            (name,),
+        )
+        if not rows:
+            group = [] if self._role_exists(GROUP) else [f"CREATE ROLE {GROUP} NOLOGIN"]
+            self._change(*group, f"CREATE ROLE {_identifier(name)} {attributes} IN ROLE {GROUP}")
+            yield f"create the role {name} with at most {limit} connections"
+        elif rows[0][1:] != (limit, True) or not scram.matches(password, rows[0][0]):
+            self._change(f"ALTER ROLE {_identifier(name)} {attributes}")
+            yield f"update the role {name} with at most {limit} connections"
+
+    def _open_database(self, name: str) -> None:
+        # CREATE DATABASE cannot be part of a transaction, so the database stays closed until it is private and marked.
+        quoted = _identifier(name)
+        if not self._owner(name):
+            self._change(
+                f"CREATE DATABASE {quoted} OWNER {quoted} TEMPLATE template0 ENCODING 'UTF8' ALLOW_CONNECTIONS false"
+            )
+        # Only a new database has default privileges. One that an operator has closed must not run its scripts again.
+        new = self.session.rows("SELECT 1 FROM pg_database WHERE datname = %s AND datacl IS NULL", (name,))
+        self._change(
+            *([_progress(name, [])] if new else []),
+            f"REVOKE ALL ON DATABASE {quoted} FROM PUBLIC",
+            f"ALTER DATABASE {quoted} ALLOW_CONNECTIONS true",
+        )
+
+    def _extensions(self, name: str, extensions: Sequence[str]) -> Iterator[str]:
+        with closing(self._as_superuser(name)) as session:
+            installed = {row[0] for row in session.rows("SELECT extname::text FROM pg_extension")}
+            for extension in extensions:
+                if extension not in installed:
+                    if not self.check_mode:
+                        # With CASCADE, an extension that requires its own schema gets that schema instead of public.
+                        session.run(f"CREATE EXTENSION IF NOT EXISTS {_identifier(extension)} SCHEMA public CASCADE")
+                    yield f"create the extension {extension} in {name}"
+
+    def _scripts(self, database: Database) -> Iterator[str]:
+        name = database["name"]
+        query = "SELECT coalesce(shobj_description(oid, 'pg_database'), '') FROM pg_database WHERE datname = %s"
+        comment = self.session.rows(query, (name,))[0][0]
+        if not comment.startswith(INITIALIZING):
+            return
+        completed = json.loads(comment.removeprefix(INITIALIZING))
+        for script in database["scripts"]:
+            if script["name"] not in completed:
+                completed.append(script["name"])
+                if not self.check_mode:
+                    self._run_script(database, script, _progress(name, completed))
+                yield f"run {script['name']} in {name}"
+        self._change(f"COMMENT ON DATABASE {_identifier(name)} IS NULL")
+        yield f"mark {name} as initialized"
+
+    def _run_script(self, database: Database, script: Mapping[str, str], record: str) -> None:
+        # A login of its own, because a script could undo SET ROLE.
+        name = database["name"]
+        login = {"user": name, "dbname": name, "password": database["password"], "client_encoding": "UTF8"}
+        with closing(Session(**self.address, **login)) as session:
+            try:
+                with session.transaction():
+                    session.run(f"{script['sql']}\n;SELECT 1")  # psycopg2 rejects a script that has only comments
+                    session.run(record)
+            except driver.Error as error:
+                # The full message quotes the script, which may contain secrets.
+                reason = error.diag.message_primary or type(error).__name__
+                raise DatabaseError(
+                    f"The init file {script['name']} failed in {name}: {reason}. It runs as the role {name}, which is "
+                    "not a superuser. Fix the file or list it in postgresql.skip_init_files, and run the playbook again."
+                ) from error

@@ -1,0 +1,13 @@
+---
+- name: Read the applications
+  ansible.builtin.import_tasks: stores.yml
+- name: Remove the PgBouncers that no application uses
+  ansible.builtin.import_tasks: remove.yml
+- name: Install PgBouncer for the applications
+  ansible.builtin.import_tasks: install.yml
+  when: __application_postgresql_stores | length > 0
+- name: Configure the applications' PgBouncers
+  ansible.builtin.import_tasks: configure.yml
+  when: __application_postgresql_stores | length > 0
+- name: Start the applications' PgBouncers
+  ansible.builtin.import_tasks: service.yml

@@ -1,0 +1,152 @@
+"""The module application_databases and the applications' PgBouncer, with a real PostgreSQL server."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import socket
+import subprocess
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any
+
+import psycopg
+import pytest
+
+from tests.integration.modules import run_module
+from tests.integration.ports import free_ports
+from tests.integration.postgresql_server import CHECKOUT, Server, connect, installed
+from tests.unit.roles.rendering import Role
+from tests.unit.roles.test_application_postgresql import application, role_files
+
+PASSWORD = "0123abcd"
+pytestmark = pytest.mark.skipif(not installed(), reason="PostgreSQL is not installed")
+
+
+def write_hba(server: Server, rules: list[str]) -> None:
+    (server.data / "pg_hba.conf").write_text("\n".join([*rules, "local all all trust\n"]))
+    with connect(server.login()) as connection:
+        connection.execute("SELECT pg_reload_conf()")
+
+
+def application_rules() -> list[str]:
+    return list(
+        Role("patroni", {"platform_subnet": "127.0.0.0/8", "applications": [{}]}).value("__patroni_hba_applications")
+    )
+
+
+@pytest.fixture(scope="module")
+def server() -> Iterator[Server]:
+    started = Server(installed()[-1])
+    try:
+        key, certificate = started.data / "server.key", started.data / "server.crt"
+        request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost"
+        subprocess.run([*request.split(), "-keyout", key, "-out", certificate], check=True, capture_output=True)
+        os.chown(key, started.account.pw_uid, started.account.pw_gid)
+        with connect(started.login()) as connection:
+            connection.execute("ALTER SYSTEM SET ssl = on")
+        write_hba(started, application_rules())
+        yield started
+    finally:
+        started.stop()
+
+
+def apply(server: Server, name: str, check: bool = False, **options: Any) -> dict[str, Any]:
+    database = {"name": name, "password": PASSWORD, "connection_limit": 5, **options}
+    login = {"login_unix_socket": str(server.directory), "login_port": server.port}
+    return run_module("application_databases", {"databases": [database], **login}, check)
+
+
+def query(server: Server, user: str, database: str, statement: str) -> list[Any]:
+    with connect(server.login() | {"login_user": user, "login_db": database, "login_password": PASSWORD}) as connection:
+        return connection.execute(statement).fetchall()
+
+
+def test_scripts_run_once_and_a_failed_script_runs_again(server: Server) -> None:
+    first = {"name": "1.sql", "sql": "CREATE TABLE steps AS SELECT current_user::text AS step -- 100%"}
+    second = {"name": "2.sql", "sql": "INSERT INTO steps VALUES (similarity('a', 'a'));"}
+    broken = second | {"sql": second["sql"] + "RESET ROLE; CREATE ROLE other;"}
+    assert "run 1.sql in app_a" in apply(server, "app_a", check=True, scripts=[first])["changes"]
+    assert query(server, "postgres", "postgres", "SELECT to_regrole('app_a')") == [(None,)]
+    failed = apply(server, "app_a", extensions=["pg_trgm"], scripts=[first, broken])
+    assert "2.sql failed in app_a: permission denied" in failed["msg"]
+    assert apply(server, "app_a", scripts=[first, second])["changes"] == [
+        "run 2.sql in app_a",
+        "mark app_a as initialized",
+    ]
+    assert not apply(server, "app_a", extensions=["pg_trgm"], scripts=[first | {"name": "renamed.sql"}])["changed"]
+    assert query(server, "app_a", "app_a", "SELECT step FROM steps") == [("app_a",), ("1",)]
+
+
+def test_a_database_is_private_and_not_exported_until_it_is_deleted(server: Server) -> None:
+    assert apply(server, "app_b")["changed"]
+    with connect(server.login()) as connection:
+        connection.execute("CREATE ROLE reader LOGIN")
+        export = (CHECKOUT / "roles/patroni/files/export.sql").read_text()
+        assert connection.execute(export, {"own_accounts": "postgres"}).fetchall() == [([{"name": "reader"}], [])]
+    with pytest.raises(psycopg.OperationalError, match=r"pg_hba\.conf rejects"):
+        query(server, "app_b", "postgres", "SELECT 1")
+    with pytest.raises(psycopg.OperationalError, match="permission denied for database"):
+        query(server, "reader", "app_b", "SELECT 1")
+    assert "does not belong to an application" in apply(server, "reader", state="absent")["msg"]
+    assert apply(server, "app_b", state="absent")["changes"] == ["drop the database app_b", "drop the role app_b"]
+
+
+def test_missing_prerequisites_fail_before_any_change(server: Server) -> None:
+    write_hba(server, [])
+    try:
+        result = apply(server, "app_c", extensions=["missing"])
+    finally:
+        write_hba(server, application_rules())
+    assert "extension missing of app_c is not available" in result["msg"]
+    assert "Run site.yml" in result["msg"]
+    assert not result["changed"]
+
+
+@contextmanager
+def pgbouncer(server: Server, store: dict[str, Any]) -> Iterator[int]:
+    (port,) = free_ports(1)
+    directory = server.directory / "172.28.0.1"
+    directory.mkdir(exist_ok=True)
+    files = role_files(
+        store,
+        __application_postgresql_directory=str(server.directory),
+        application_postgresql_leader_name="localhost",
+        application_postgresql_server_port=server.port,
+        application_postgresql_tls_ca_file=str(server.data / "server.crt"),
+    )
+    for name, more in (("userlist.txt", ""), ("pgbouncer.ini", f"listen_addr = 127.0.0.1\nlisten_port = {port}\n")):
+        (directory / name).write_text(f"{files[str(directory / name)]['content']}\n{more}")
+    with subprocess.Popen(["pgbouncer", directory / "pgbouncer.ini"], user=server.account.pw_uid) as process:
+        try:
+            while process.poll() is None:
+                with socket.socket() as probe:
+                    if probe.connect_ex(("127.0.0.1", port)) == 0:
+                        break
+                time.sleep(0.02)
+            yield port
+        finally:
+            process.kill()
+
+
+@pytest.mark.skipif(not shutil.which("pgbouncer"), reason="PgBouncer is not installed")
+@pytest.mark.parametrize("trust", [False, True])
+def test_a_client_uses_the_compose_credentials_and_listen(server: Server, trust: bool) -> None:
+    assert "msg" not in apply(server, "app_shop")
+    password = "" if trust else "o'd\"d \\ pass"
+    store = application(client_password=password, client_database="acme-db.1", trust=trust)["stores"]["postgresql"]
+    with pgbouncer(server, store) as port:
+        address = f"host=127.0.0.1 port={port} user=acme dbname=acme-db.1"
+        with (
+            psycopg.connect(address, password=password, sslmode="disable", autocommit=True) as listener,
+            psycopg.connect(address, password=password, autocommit=True) as writer,
+        ):
+            listener.execute("LISTEN events")
+            writer.execute("NOTIFY events, 'hello'")
+            assert [event.payload for event in listener.notifies(timeout=30, stop_after=1)] == ["hello"]
+            encrypted = "SELECT current_user::text, ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()"
+            assert writer.execute(encrypted).fetchall() == [("app_shop", True)]
+        if not trust:
+            with pytest.raises(psycopg.OperationalError, match="authentication failed"):
+                psycopg.connect(address, password="wrong")

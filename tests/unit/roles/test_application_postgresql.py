@@ -1,0 +1,108 @@
+"""The role application_postgresql: its settings, init files and generated files."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ansible_collections.sutazai.platform.plugins.module_utils.postgresql.application_settings import (
+    databases,
+    problems,
+)
+
+from tests.unit.roles.rendering import Role, by_path, complaints
+
+
+def application(name: str = "shop", settings: Any = None, **store: Any) -> dict[str, Any]:
+    defaults = {"client_user": "acme", "client_password": "secret", "client_database": "acme", "trust": False}
+    real = {
+        "user": f"app_{name}",
+        "database": f"app_{name}",
+        "password": "0123abcd",
+        "extensions": [],
+        "init_files": [],
+    }
+    return {
+        "name": name,
+        "state": "present",
+        "delete_data": False,
+        "settings": {"postgresql": settings},
+        "stores": {"postgresql": defaults | real | store},
+    }
+
+
+def role_files(store: dict[str, Any], **variables: Any) -> dict[str, dict[str, Any]]:
+    facts = {"ansible_facts": {"distribution_major_version": "13"}}
+    role = Role("application_postgresql", facts, __application_postgresql_stores={"172.28.0.1": store}, **variables)
+    return by_path(role.value("__application_postgresql_files"))
+
+
+def test_applications_share_the_connections_that_are_not_reserved() -> None:
+    plan = [application("a", {"max_connections": 60}), application("b"), application("c")]
+    assert [database["connection_limit"] for database in databases(plan, 100)] == [60, 20, 20]
+    with pytest.raises(ValueError, match="at least 62 PostgreSQL connections"):
+        databases(plan, 61)
+
+
+def test_only_delete_data_deletes_a_database() -> None:
+    absent = {"name": "old-shop", "state": "absent", "delete_data": False, "stores": {}}
+    assert databases([absent], 100) == []
+    assert databases([absent | {"delete_data": True}], 100) == [{"name": "app_old_shop", "state": "absent"}]
+
+
+def test_a_script_is_adapted_outside_its_comments_and_strings(tmp_path: Path) -> None:
+    unchanged = "-- CREATE EXTENSION postgis;\nSELECT '\\d', $$GRANT ALL ON x TO acme$$; SET search_path TO acme;"
+    script = tmp_path / "init.sql"
+    script.write_text(f'{unchanged}create extension "uuid-ossp"; GRANT ALL ON DATABASE acme TO acme;')
+    (database,) = databases([application(settings={"extensions": ["vector"]}, init_files=[str(script)])], 100)
+    assert database["extensions"] == ["vector", "uuid-ossp"]
+    adapted = 'create extension IF NOT EXISTS "uuid-ossp"; GRANT ALL ON DATABASE app_shop TO app_shop;'
+    assert database["scripts"] == [{"name": "init.sql", "sql": unchanged + adapted}]
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "message"),
+    [
+        ("init.sh", "true", "is not a .sql file"),
+        ("init.sql", "\\c other", "psql command"),
+        ("init.sql", "SELECT 1; CREATE DATABASE other;", "creates a database"),
+        ("init.sql", "CREATE EXTENSION hstore WITH SCHEMA extras;", "schema other than public"),
+    ],
+)
+def test_an_unsupported_init_file_is_rejected_until_it_is_skipped(
+    tmp_path: Path, name: str, text: str, message: str
+) -> None:
+    (tmp_path / name).write_text(text)
+    files = [str(tmp_path / name)]
+    (problem,) = problems([application(init_files=files)])
+    assert message in problem
+    assert databases([application(settings={"skip_init_files": [name]}, init_files=files)], 100)[0]["scripts"] == []
+
+
+@pytest.mark.parametrize(
+    ("wrong", "message"),
+    [
+        ({"settings": {"pool": 1}}, "postgresql.pool is unknown"),
+        ({"settings": {"max_connections": 0}}, "at least 1"),
+        ({"settings": {"extensions": "vector"}}, "list of names"),
+        ({"settings": ["vector"]}, "must be a dictionary"),
+        ({"client_database": "pgbouncer"}, "POSTGRES_DB"),
+        ({"client_password": "two\nlines"}, "POSTGRES_PASSWORD"),
+    ],
+)
+def test_a_wrong_setting_is_named(wrong: dict[str, Any], message: str) -> None:
+    (problem,) = problems([application(**wrong)])
+    assert message in problem
+
+
+def test_the_units_are_valid_and_the_credentials_private(tmp_path: Path) -> None:
+    files = role_files(application()["stores"]["postgresql"])
+    assert [file["mode"] for path, file in files.items() if "172.28.0.1/" in path] == ["0640", "0640"]
+    units = {Path(path).name: file["content"] for path, file in files.items() if "@" in path}
+    units["sutazai-application-network.service"] = "[Service]\nExecStart=/bin/true\n"
+    assert complaints(tmp_path, units, ["sutazai-application-postgresql@172.28.0.1.service"]) == ""
+
+
+def test_pg_hba_has_no_new_rules_without_applications() -> None:
+    assert Role("patroni", {"platform_subnet": "10.0.0.0/24"}).value("__patroni_hba_applications") == []
