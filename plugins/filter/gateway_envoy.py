@@ -102,6 +102,16 @@ options:
         description: Service name of the gateway in traces.
         type: str
         default: gateway
+  applications:
+    description: The variable C(applications). Each application gets its routes in addition to those of the table.
+    type: list
+    elements: dict
+    default: []
+  fabio:
+    description: The variables of each Fabio host. Required if there are O(applications).
+    type: list
+    elements: dict
+    default: []
 seealso:
   - plugin: sutazai.platform.gateway_kong
     plugin_type: filter
@@ -127,7 +137,8 @@ from dataclasses import fields
 
 from ansible.errors import AnsibleFilterError
 from ansible_collections.sutazai.platform.plugins.module_utils.gateway import envoy
-from ansible_collections.sutazai.platform.plugins.module_utils.gateway.routes import WrongTable, read
+from ansible_collections.sutazai.platform.plugins.module_utils.gateway.applications import read
+from ansible_collections.sutazai.platform.plugins.module_utils.gateway.routes import WrongTable
 
 KINDS = {"int": int, "float": float, "str": str, "bool": bool}
 
@@ -142,10 +153,10 @@ def settings_of(given):
     return envoy.Settings(**{name: known[name](value) for name, value in given.items()})
 
 
-def gateway_envoy(table, settings=None):
+def gateway_envoy(table, settings=None, applications=None, fabio=()):
     try:
         own = settings_of(settings or {})
-        made = envoy.render(read(table), own)
+        made = envoy.render(read(table, applications, fabio), own)
     except WrongTable as wrong:
         raise AnsibleFilterError(str(wrong)) from wrong
     except (TypeError, ValueError) as error:

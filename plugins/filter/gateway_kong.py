@@ -32,6 +32,16 @@ options:
     description: Name of the environment variable from which Kong reads the C(Authorization) header for O(traces_url). If empty, no header is sent.
     type: str
     default: ""
+  applications:
+    description: The variable C(applications). Each application gets its routes in addition to those of the table.
+    type: list
+    elements: dict
+    default: []
+  fabio:
+    description: The variables of each Fabio host. Required if there are O(applications).
+    type: list
+    elements: dict
+    default: []
 seealso:
   - plugin: sutazai.platform.gateway_envoy
     plugin_type: filter
@@ -52,13 +62,16 @@ _value:
 """
 
 from ansible.errors import AnsibleFilterError
+from ansible_collections.sutazai.platform.plugins.module_utils.gateway.applications import read
 from ansible_collections.sutazai.platform.plugins.module_utils.gateway.kong import render
-from ansible_collections.sutazai.platform.plugins.module_utils.gateway.routes import WrongTable, read
+from ansible_collections.sutazai.platform.plugins.module_utils.gateway.routes import WrongTable
 
 
-def gateway_kong(table, gateways=1, traces_url="", service_name="kong", traces_login=""):
+def gateway_kong(table, gateways=1, traces_url="", service_name="kong", traces_login="", applications=None, fabio=()):
     try:
-        return render(read(table), int(gateways), str(traces_url or ""), str(service_name), str(traces_login))
+        return render(
+            read(table, applications, fabio), int(gateways), str(traces_url or ""), str(service_name), str(traces_login)
+        )
     except WrongTable as wrong:
         raise AnsibleFilterError(str(wrong)) from wrong
 

@@ -15,8 +15,7 @@ import urllib.request
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-from ansible_collections.sutazai.platform.plugins.module_utils.gateway import envoy
-from ansible_collections.sutazai.platform.plugins.module_utils.gateway import routes as reader
+from ansible_collections.sutazai.platform.plugins.module_utils.gateway import applications, envoy
 
 from tests.integration.modules import run_module
 from tests.integration.ports import free_ports
@@ -34,6 +33,8 @@ class Backend:
     def __init__(self, name: str, certificates: Path | None = None, address: str = "127.0.0.1", port: int = 0) -> None:
         self.name, self.healthy, self.status, self.lingers_seconds = name, True, 200, 0.0
         self.location = ""
+        #: If set, the status of /health, whatever `status` is.
+        self.health_status = 0
         self.asked: list[str] = []
         self.answers = threading.Event()
         self.answers.set()
@@ -61,7 +62,8 @@ class Backend:
                     "connection",
                 )
                 seen = {"name": backend.name, "path": self.path, **{name: self.headers.get(name) for name in names}}
-                self.answer(backend.status if healthy else 503, json.dumps(seen).encode())
+                status = backend.health_status if backend.health_status and self.path == "/health" else backend.status
+                self.answer(status if healthy else 503, json.dumps(seen).encode())
 
             def do_POST(self) -> None:
                 self.rfile.read(int(self.headers.get("content-length") or 0))
@@ -115,9 +117,11 @@ class Gateway:
             **more,
         )
         self.process: subprocess.Popen | None = None
+        self.applications: list[dict] = []
+        self.fabio: list[dict] = []
 
     def files(self, table: dict) -> dict[str, str]:
-        made = envoy.render(reader.read(table), self.settings)
+        made = envoy.render(applications.read(table, self.applications, self.fabio), self.settings)
         return {name: envoy.text_of(document) for name, document in made.items()}
 
     def apply(self, table: dict, check: bool = False, **more: object) -> dict:

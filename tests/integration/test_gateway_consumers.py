@@ -60,3 +60,32 @@ def test_a_key_is_exchanged_with_both_valid_for_a_while(gateway):
         running.apply(changed)
         assert {key for key in (OLD, NEW) if running.request("GET", "/v1/x", **digest(key))[0] == 200} == good
     assert OLD not in running.log() and digest(OLD)["X_Key_Digest"] not in running.log()
+
+
+def test_application_routes_check_keys_and_repeat_only_reads(tmp_path):
+    running, fabio = Gateway(tmp_path), Backend("fabio")
+    fabio.health_status = 200
+    running.applications = [{"name": "shop", "routes": {"open": {"authentication": "own"}}}, {"name": "blog"}]
+    running.fabio = [{"platform_address": "127.0.0.1", "fabio_port": fabio.port, "fabio_tls_enabled": False}]
+    wanted = table(pool=[fabio])
+    wanted["consumers"] = [
+        {"name": "billing", "keys": [OLD], "tenants": [42]},
+        {"name": "buyer", "keys": [NEW], "routes": ["app-shop"]},
+    ]
+    running.apply(wanted)
+    try:
+        running.start()
+        for method in ("GET", "POST"):
+            assert running.request(method, "/apps/shop/open/x")[0] == 200
+            assert running.request(method, "/apps/shop/open-admin/x")[0] == 401
+            assert running.request(method, "/apps/shop/api/x", **digest(NEW))[0] == 200
+            assert running.request(method, "/apps/blog/api/x", **digest(NEW))[0] == 403
+            assert running.request(method, "/apps/shop/api/x", **digest(OLD))[0] == 403
+            assert running.request(method, "/v1/x", **digest(OLD))[0] == 200
+        fabio.status = 502
+        assert running.request("POST", "/apps/shop/open/write")[0] == 502
+        running.request("GET", "/apps/shop/open/read")
+        assert fabio.asked.count("/apps/shop/open/write") == 1 < fabio.asked.count("/apps/shop/open/read")
+    finally:
+        running.stop()
+        fabio.stop()

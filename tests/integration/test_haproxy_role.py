@@ -734,6 +734,30 @@ def send(balancer: Balancer, path: str, *headers: tuple[str, str]) -> tuple[int,
         connection.close()
 
 
+def test_only_the_prefix_with_its_own_authentication_needs_no_key_and_no_application_gets_a_signature(edge):
+    balancer, key = edge.balancers["lb-2"], ("Authorization", "Bearer secret")
+    applications = [{"name": "shop", "routes": {"api": {"authentication": "own"}}}]
+    table = {"consumers": [{"name": "billing", "keys": ["secret"]}]}
+    succeeded(edge.role("configure", gateways={"gateway_routes": table}, applications=applications))
+    balancer.reload()
+    try:
+        own = ("Authorization", "Bearer own"), ("X-API-Key", "mine"), ("X-Sutazai-Identity", "forged")
+        status, seen = send(balancer, "/apps/shop/api?a=1", *own)
+        assert (status, seen["path"]) == (200, "/apps/shop/api/?a=1")
+        assert (seen["authorization"], seen["x-api-key"]) == ("Bearer own", "mine")
+        assert seen["x-key-digest"] is seen["x-sutazai-identity"] is None
+        for path in ("/apps/shop/api-admin/", "/apps/shop/", "/apps/shop/API/", "/v1/apps/shop/api/"):
+            assert send(balancer, path, *own)[0] == 401, path
+        assert send(balancer, "/apps/shop/api/../admin/")[0] == 400
+        for path in ("/apps/shop/admin/", "//%61pps//shop/admin/"):
+            status, seen = send(balancer, path, key)
+            assert (status, seen["authorization"], seen["x-sutazai-identity"]) == (200, None, None), path
+        assert send(balancer, "/v1/tasks", key)[1]["x-sutazai-identity"]
+    finally:
+        succeeded(edge.role("configure"))
+        balancer.reload()
+
+
 AMBIGUOUS = "%2Fb %2fb %5Cb \\b %252Fb %25252fb %252e /../b /./b /.. /%2e%2E/b /.%2e /..;/b %0A %00 %7F %%32%46 %z %"
 
 

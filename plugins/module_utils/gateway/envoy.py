@@ -42,6 +42,7 @@ CONNECTION_MANAGER = f"{TYPES}envoy.extensions.filters.network.http_connection_m
 ROUTER = f"{TYPES}envoy.extensions.filters.http.router.v3.Router"
 KEY_AUTH = f"{TYPES}envoy.extensions.filters.http.api_key_auth.v3.ApiKeyAuth"
 KEY_AUTH_OF_ROUTE = f"{TYPES}envoy.extensions.filters.http.api_key_auth.v3.ApiKeyAuthPerRoute"
+FILTER_OF_ROUTE = f"{TYPES}envoy.config.route.v3.FilterConfig"
 LOCAL_RATE_LIMIT = f"{TYPES}envoy.extensions.filters.http.local_ratelimit.v3.LocalRateLimit"
 PROTOCOL_OPTIONS = f"{TYPES}envoy.extensions.upstreams.http.v3.HttpProtocolOptions"
 DOWNSTREAM_TLS = f"{TYPES}envoy.extensions.transport_sockets.tls.v3.DownstreamTlsContext"
@@ -569,7 +570,8 @@ def route_entry(route: Route, service: Service, consumers: tuple[Consumer, ...] 
         action["regex_rewrite"] = {"pattern": {"regex": stripped}, "substitution": "/"}
     entry = {"name": route.name, "match": match, "route": action}
     if consumers:
-        entry["typed_per_filter_config"] = {KEY_FILTER: callers(route, consumers)}
+        keys = callers(route, consumers) if route.needs_key else {"@type": FILTER_OF_ROUTE, "disabled": True}
+        entry["typed_per_filter_config"] = {KEY_FILTER: keys}
     if route.rate_limit:
         entry["metadata"] = {"filter_metadata": {METADATA: {"route": route.name}}}
     return entry

@@ -42,13 +42,15 @@ def render(
     ordered = table.in_order()
     ranks = {route.name: rank for rank, route in enumerate(reversed(ordered))}
     services = sorted(table.services.values(), key=lambda service: service.name)
+    # A route cannot turn off a global plugin. If one route needs no key, each other route gets the plugin instead.
+    global_keys = bool(table.consumers) and all(route.needs_key for route in ordered)
     return {
         "_format_version": FORMAT_VERSION,
         "services": [
             {
                 **service_of(service),
                 "routes": [
-                    route_of(route, service, ranks[route.name], gateways, table.consumers)
+                    route_of(route, service, ranks[route.name], gateways, table.consumers, global_keys)
                     for route in ordered
                     if route.service == service.name
                 ],
@@ -56,13 +58,13 @@ def render(
             for service in services
         ],
         "upstreams": [upstream_of(service, table) for service in services],
-        "plugins": [*plugins(traces_url, service_name, traces_login), *([key_auth()] if table.consumers else [])],
+        "plugins": [*plugins(traces_url, service_name, traces_login), *([key_auth()] if global_keys else [])],
         **({"consumers": [consumer_of(consumer, table) for consumer in table.consumers]} if table.consumers else {}),
     }
 
 
 def key_auth() -> dict[str, Any]:
-    """Of every route. Kong would also take keys from the address, which gets into logs."""
+    """Kong would also take keys from the address, which gets into logs."""
     config = {"key_names": [KEY_HEADER], "key_in_query": False, "key_in_body": False, "hide_credentials": True}
     return {"name": "key-auth", "config": config}
 
@@ -104,7 +106,7 @@ def service_of(service: Service) -> dict[str, Any]:
 
 
 def route_of(
-    route: Route, service: Service, rank: int, gateways: int, consumers: tuple[Consumer, ...] = ()
+    route: Route, service: Service, rank: int, gateways: int, consumers: tuple[Consumer, ...], global_keys: bool
 ) -> dict[str, Any]:
     """Every route has methods and its path as an expression: only then is it regex_priority alone that decides between the routes of
     a kind of host (names before wildcards before any, as in the table). Otherwise a route with methods stands before a longer path.
@@ -123,7 +125,9 @@ def route_of(
     if route.hosts:
         entry["hosts"] = list(route.hosts)
     plugins_of_route = [rate_limiting(route.rate_limit, gateways)] if route.rate_limit else []
-    if any(not consumer.may(route.name) for consumer in consumers):
+    if consumers and route.needs_key and not global_keys:
+        plugins_of_route.append(key_auth())
+    if route.needs_key and any(not consumer.may(route.name) for consumer in consumers):
         plugins_of_route.append({"name": "acl", "config": {"allow": [route.name], "hide_groups_header": True}})
     if plugins_of_route:
         entry["plugins"] = plugins_of_route

@@ -119,6 +119,8 @@ class Route:
     #: Requests may be sent again after they were sent, whatever their method: what is behind knows them by their id.
     repeatable: bool = False
     rate_limit: RateLimit | None = None
+    #: False only for an application's service that authenticates its clients itself.
+    needs_key: bool = True
 
     @property
     def order(self) -> tuple[int, int, int, bool, bool]:

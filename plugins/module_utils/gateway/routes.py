@@ -7,7 +7,7 @@ import hashlib
 import itertools
 import math
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import Any
 
@@ -72,9 +72,9 @@ class Problem:
 class WrongTable(Exception):
     """The table can't be used. All that is wrong with it is in `problems`."""
 
-    def __init__(self, problems: list[Problem]) -> None:
+    def __init__(self, problems: list[Problem], variable: str = VARIABLE) -> None:
         self.problems = problems
-        super().__init__(f"{VARIABLE} is invalid:\n" + "\n".join(f"- {problem}" for problem in problems))
+        super().__init__(f"{variable} is invalid:\n" + "\n".join(f"- {problem}" for problem in problems))
 
 
 def read(table: Any, where: str = VARIABLE) -> Table:
@@ -85,8 +85,8 @@ def read(table: Any, where: str = VARIABLE) -> Table:
     return found
 
 
-def examine(table: Any, where: str = VARIABLE) -> tuple[Table, list[Problem]]:
-    """What could be read of the table, and everything that is wrong with it."""
+def examine(table: Any, where: str = VARIABLE, more_routes: Iterable[str] = ()) -> tuple[Table, list[Problem]]:
+    """What could be read of the table, and everything that is wrong with it. Consumers may also list `more_routes`."""
     reader = Reader()
     entry = reader.mapping(table, where, "gateway_routes", required=("upstreams", "services", "routes"))
     upstreams = {each.name: each for each in reader.several(entry, "upstreams", where, reader.upstream)}
@@ -100,7 +100,7 @@ def examine(table: Any, where: str = VARIABLE) -> tuple[Table, list[Problem]]:
         *idle_services(found, where),
         *unknown_services(found, reader.names["services"], where),
         *ambiguous_routes(found, where),
-        *consumers_for_nothing(found, reader.names["routes"], where),
+        *consumers_for_nothing(found, {*reader.names["routes"], *more_routes}, where),
         *shared_keys(found, where),
         *shared_issuers(found, where),
         *shared_tenants(found, where),

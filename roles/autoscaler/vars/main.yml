@@ -6,10 +6,27 @@ __autoscaler_program: /opt/sutazai-runtime/current/bin/sutazai-autoscaler
 __autoscaler_manager_unit: /etc/systemd/system/sutazai-autoscaler.service
 __autoscaler_decides: "{{ inventory_hostname in autoscaler_managers }}"
 __autoscaler_units: "{{ ['sutazai-autoscaler-report'] + (['sutazai-autoscaler'] if __autoscaler_decides else []) }}"
+__autoscaler_service_rules: "{{ autoscaler_rules | combine(__autoscaler_application_rules) if __autoscaler_application_rules else autoscaler_rules }}"
+# Queue metrics default to the application's virtual host, and to the queue with the name of the service.
+__autoscaler_application_rules: >-
+  {%- set rules = {} -%}
+  {%- for application in applications | default([], true) if application.state | default('present') != 'absent' -%}
+  {%- for service, rule in (application.scaling | default({}, true)).items() -%}
+  {%- set metrics = [] -%}
+  {%- for metric in rule.metrics | default([], true) -%}
+  {%- set defaults = {'virtual_host': 'app-' ~ application.name, 'queues': [service]} -%}
+  {%- set _ = metrics.append(defaults | combine(metric) if metric.type | default('') is match('queue_') else metric) -%}
+  {%- endfor -%}
+  {%- set _ = rules.update({application.name ~ '_' ~ service: rule | combine({'metrics': metrics}) if metrics else rule}) -%}
+  {%- endfor -%}
+  {%- endfor -%}
+  {{ rules }}
 __autoscaler_all_rules: >-
-  {{ autoscaler_rules | combine(dict(autoscaler_worker_rules.keys() | map('regex_replace', '^', 'workers/') | zip(autoscaler_worker_rules.values()))) }}
+  {{ __autoscaler_service_rules
+     | combine(dict(autoscaler_worker_rules.keys() | map('regex_replace', '^', 'workers/') | zip(autoscaler_worker_rules.values()))) }}
 __autoscaler_problems: >-
-  {{ (autoscaler_rules | sutazai.platform.autoscaler_problems) + (autoscaler_worker_rules | sutazai.platform.autoscaler_problems(workers=true)) }}
+  {{ (__autoscaler_service_rules | sutazai.platform.autoscaler_problems)
+     + (autoscaler_worker_rules | sutazai.platform.autoscaler_problems(workers=true)) }}
 __autoscaler_asks_rabbitmq: "{{ __autoscaler_all_rules.values() | map(attribute='metrics') | flatten | selectattr('type', 'match', 'queue_') | length > 0 }}"
 # A task that comes shall wait for 5 s, and a tenth of the workers have nothing to do. More are there at once: they only take what the pools allow.
 __autoscaler_usual_workers:

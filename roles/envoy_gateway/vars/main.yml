@@ -47,7 +47,9 @@ __envoy_gateway_settings:
   traces_port: "{{ envoy_gateway_traces_port }}"
   traces_tls: "{{ __envoy_gateway_platform_traces }}"
   service_name: "{{ envoy_gateway_traces_service }}"
-__envoy_gateway_rendered: "{{ envoy_gateway_routes | sutazai.platform.gateway_envoy(__envoy_gateway_settings) }}"
+__envoy_gateway_rendered: >-
+  {{ envoy_gateway_routes | sutazai.platform.gateway_envoy(__envoy_gateway_settings, applications=applications | default([]),
+                                                           fabio=groups['fabio'] | default([]) | map('extract', hostvars)) }}
 __envoy_gateway_versions_query: /stats?format=json&type=TextReadouts&filter=^(http.gateway.rds.gateway|cluster_manager.cds|listener_manager.lds).version_text$
 # What Envoy is to report of its watched files.
 __envoy_gateway_versions:

@@ -21,6 +21,7 @@ __haproxy_rendered: "{{ lookup('sutazai.platform.template', 'haproxy.cfg.j2') }}
 __haproxy_version: "{{ __haproxy_rendered | hash('sha256') }}"
 
 __haproxy_callers: "{{ haproxy_routes.consumers | default([], true) }}"
+__haproxy_applications: "{{ applications | default([]) | sutazai.platform.application_paths }}"
 __haproxy_identity_key: "{{ query('sutazai.platform.identity_keys') | first }}"
 # Of all load balancers in the play, so that a new one does not get a different key either.
 __haproxy_unknown_keys: >-

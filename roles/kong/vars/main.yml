@@ -15,7 +15,8 @@ __kong_traces_login: SUTAZAI_TRACES_LOGIN
 __kong_secrets_file: "{{ __kong_configuration }}/secrets.env"
 __kong_rendered: >-
   {{ kong_routes | sutazai.platform.gateway_kong(gateways=kong_members | length, traces_url=__kong_traces_url, service_name=kong_traces_service,
-                                                 traces_login=__kong_traces_login if kong_traces_password else '') }}
+                                                 traces_login=__kong_traces_login if kong_traces_password else '',
+                                                 applications=applications | default([]), fabio=groups['fabio'] | default([]) | map('extract', hostvars)) }}
 # Kong compares the text that it is given with that of the file, which ends with a line feed.
 __kong_declared: "{{ (__kong_rendered | to_json(sort_keys=true)) ~ '\n' }}"
 

@@ -3,7 +3,7 @@
 Who has metrics is written into a file that Prometheus watches. The file outlives both, so that a Prometheus which starts while Consul is away still
 knows everybody. Whose checks fail is served at ADDRESS:PORT: Consul's own metrics don't have it.
 
-consul_targets URL TOKEN_FILE TARGETS_FILE ADDRESS:PORT
+consul_targets URL TOKEN_FILE TARGETS_FILE ADDRESS:PORT [--applications]
 """
 
 from __future__ import annotations
@@ -119,6 +119,26 @@ def failing(critical: list[dict[str, Any]]) -> str:
     return "\n".join(lines) + "\n"
 
 
+def healthy_instances(checks: list[dict[str, Any]]) -> str:
+    """Metrics for the services of applications. As in Fabio, an instance is healthy if its checks and its host's checks pass."""
+    failed = {(check["Node"], check["ServiceID"]) for check in checks if check["Status"] != "passing"}
+    healthy: dict[str, set[tuple[str, str]]] = {}
+    for check in checks:
+        if check["ServiceName"].startswith("app-"):
+            instances = healthy.setdefault(check["ServiceName"], set())
+            if (check["Node"], "") not in failed:
+                instances |= {(check["Node"], check["ServiceID"])} - failed
+    lines = [
+        "# HELP sutazai_application_healthy_instances Number of healthy instances of an application's service.",
+        "# TYPE sutazai_application_healthy_instances gauge",
+        *(
+            f'sutazai_application_healthy_instances{{service="{name}"}} {len(healthy[name])}'
+            for name in sorted(healthy)
+        ),
+    ]
+    return "\n".join(lines) + "\n"
+
+
 def serve(address: str, render: Callable[[], str]) -> ThreadingHTTPServer:
     """For this host's Prometheus; 503 while nothing is known."""
 
@@ -141,9 +161,9 @@ def serve(address: str, render: Callable[[], str]) -> ThreadingHTTPServer:
 
 
 def main() -> None:
-    url, token_file, targets_file, address = sys.argv[1:]
+    url, token_file, targets_file, address, *options = sys.argv[1:]
     consul = Consul(url, token_file)
-    known = {"checks": ""}
+    known = {"checks": "", "applications": ""}
 
     def write_targets(services: dict[str, Any]) -> None:
         if not services:  # Consul itself is always there
@@ -155,7 +175,12 @@ def main() -> None:
     def keep_checks(critical: list[dict[str, Any]]) -> None:
         known["checks"] = failing(critical)
 
-    serve(address, lambda: known["checks"])
+    def keep_applications(checks: list[dict[str, Any]]) -> None:
+        known["applications"] = healthy_instances(checks)
+
+    serve(address, lambda: known["checks"] and known["checks"] + known["applications"])
+    if "--applications" in options:
+        threading.Thread(target=consul.follow, args=("health/state/any", keep_applications), daemon=True).start()
     threading.Thread(target=consul.follow, args=("health/state/critical", keep_checks), daemon=True).start()
     consul.follow("catalog/services", write_targets)
 

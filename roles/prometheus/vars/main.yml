@@ -129,7 +129,7 @@ __prometheus_rules: [hosts, consul, rabbitmq, redis, redis_replicas, postgresql,
 # A group of one host has no replica to miss, so its file <group>_replicas is empty. The inventory decides: metrics would also omit lost hosts.
 __prometheus_rule_files: >-
   {%- set files = [] -%}
-  {%- for name in __prometheus_rules -%}
+  {%- for name in __prometheus_rules + (['applications'] if applications | default([]) else []) -%}
   {%- set single = name.endswith('_replicas') and groups[name.removesuffix('_replicas')] | default([]) | length == 1 -%}
   {%- set _ = files.append({'path': __prometheus_rules_directory ~ '/' ~ name ~ '.yml',
       'content': 'groups: []' if single else lookup('ansible.builtin.file', 'rules/' ~ name ~ '.yml'),

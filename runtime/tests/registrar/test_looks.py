@@ -12,6 +12,7 @@ from sutazai_runtime.clients.http import Api
 from sutazai_runtime.core.settings import ConsulSettings
 from sutazai_runtime.registrar.service import Failed, Registrar
 from sutazai_runtime.registrar.settings import RegistrarSettings
+from sutazai_runtime.registrar.stopping import FORGET_SECONDS, Stopping
 
 NEW = "2" * 12
 OLD = "1" * 12
@@ -108,3 +109,25 @@ def test_the_api_version_is_negotiated_again_after_a_docker_upgrade():
         looking.once()
     looking.once()
     assert set(consul.services) == {f"ai-agent-{OLD}"}
+
+
+@pytest.mark.parametrize(
+    ("attributes", "leaves"),
+    [
+        ({"sutazai.application": "shop", "signal": "15"}, True),
+        ({"sutazai.application": "shop", "signal": "1"}, False),
+        ({"signal": "15"}, False),
+    ],
+)
+def test_an_application_container_leaves_consul_at_its_stop_signal(attributes, leaves):
+    consul, now = Consul(), [0.0]
+    looking = registrar([container(OLD, "app-shop-api")], consul)
+    looking.stopping = Stopping(lambda: now[0])
+    looking.once()
+    for line in ("", json.dumps({"Action": "kill", "Actor": {"ID": OLD, "Attributes": attributes}})):
+        looking.stopping.note(line)
+    looking.once()
+    assert bool(consul.services) != leaves
+    now[0] += FORGET_SECONDS
+    looking.once()
+    assert consul.services

@@ -62,7 +62,7 @@ def test_an_address_of_six_is_bracketed():
         ({"Labels": labels(), "Ports": []}, "the label sutazai.port of ai-agent is 8080, which is not a published TCP port"),
         ({"Labels": {"sutazai.service": "ai-agent"}}, "sutazai.port of ai-agent is (none)"),
         ({"Labels": {"sutazai.port": "8080"}}, "sutazai.service is missing"),
-        ({"Labels": labels(check="tcp")}, "sutazai.check of ai-agent is 'tcp'. Use one of http, grpc"),
+        ({"Labels": labels(check="udp")}, "sutazai.check of ai-agent is 'udp'. Use one of http, grpc, tcp"),
         ({"Labels": labels(**{"check-path": "health"})}, "must start with a slash"),
         ({"Labels": labels(), "Ports": [{"PrivatePort": 8080, "Type": "tcp"}]}, "not a published TCP port"),
     ],
@@ -125,3 +125,11 @@ def test_one_change_brings_consul_in_step_and_the_next_does_nothing(before, afte
     known |= {entry["ID"]: {"Meta": entry["Meta"]} for entry in made.register}
     assert known.keys() == want.keys()
     assert change(want, known, "n") == change({}, {}, "n")
+
+
+def test_a_tcp_check_has_its_own_interval():
+    made, _ = of(Labels=labels(check="tcp", **{"check-interval": "5s"}))
+    check = made["ai-agent-0123456789ab"]["Check"]
+    assert (check["TCP"], check["Interval"], "HTTP" in check) == ("10.0.0.1:32768", "5s", False)
+    made, wrong = of(Labels=labels(**{"check-interval": "0s"}))
+    assert not made and "check-interval" in str(wrong[0])

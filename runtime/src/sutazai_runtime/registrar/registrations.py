@@ -4,7 +4,9 @@ A container says by its labels what it is:
 
 - `sutazai.service`: the name that others find it by
 - `sutazai.port`: the container's port that is published, at any port of the host
-- `sutazai.check-path`: asked by HTTP (default: /health); with `sutazai.check` = `grpc` gRPC's health service is asked
+- `sutazai.check-path`: asked by HTTP (default: /health); with `sutazai.check` = `grpc` gRPC's health service is asked,
+  and with `tcp` the port only has to accept a connection
+- `sutazai.check-interval`: seconds between checks, such as `5s` (default: 1s)
 - `sutazai.tags`: separated by commas, such as `urlprefix-/v1/tasks` for Fabio
 - `sutazai.metrics-path`: where Prometheus finds its metrics, if it has any
 
@@ -15,13 +17,14 @@ from __future__ import annotations
 
 import hashlib
 import json
+import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
 PREFIX = "sutazai."
-KEYS = ("service", "port", "tags", "check", "check-path", "metrics-path")
-CHECKS = ("http", "grpc")
+KEYS = ("service", "port", "tags", "check", "check-path", "check-interval", "metrics-path")
+CHECKS = ("http", "grpc", "tcp")
 #: Fabio and DNS follow within a second; a container that drains says so for longer than that.
 CHECK_INTERVAL, CHECK_TIMEOUT = "1s", "2s"
 #: Should this host's registrar be gone, too. Consul's least is a minute.
@@ -61,13 +64,13 @@ def public_port(container: Mapping[str, Any], private: str) -> int | None:
     return None
 
 
-def check_of(kind: str, address: str, port: int, path: str) -> dict[str, str]:
+def check_of(kind: str, address: str, port: int, path: str, interval: str) -> dict[str, str]:
     host = f"[{address}]" if ":" in address else address
-    check = {"GRPC": f"{host}:{port}"} if kind == "grpc" else {"HTTP": f"http://{host}:{port}{path}"}
+    check = {"HTTP": f"http://{host}:{port}{path}"} if kind == "http" else {kind.upper(): f"{host}:{port}"}
     return {
         "Name": "answers",
         **check,
-        "Interval": CHECK_INTERVAL,
+        "Interval": interval,
         "Timeout": CHECK_TIMEOUT,
         "DeregisterCriticalServiceAfter": DEREGISTER_AFTER,
     }
@@ -82,13 +85,15 @@ def registration(
 ) -> Registration | str:
     """One service of a container, or why there can't be one."""
     name, private, kind = said.get("service", ""), said.get("port", ""), said.get("check", "http")
-    path = said.get("check-path", "/health")
+    path, interval = said.get("check-path", "/health"), said.get("check-interval", CHECK_INTERVAL)
     if not name:
         return "the label sutazai.service is missing or empty. Set it to the service name"
     if kind not in CHECKS:
         return f"the label sutazai.check of {name} is {kind!r}. Use one of {', '.join(CHECKS)}"
     if not path.startswith("/"):
         return f"the label sutazai.check-path of {name} is {path!r}. The path must start with a slash"
+    if not re.fullmatch(r"[1-9][0-9]{0,3}s", interval):
+        return f"the label sutazai.check-interval of {name} is {interval!r}. Use whole seconds, such as 5s"
     port = public_port(container, private)
     if port is None:
         return f"the label sutazai.port of {name} is {private or '(none)'}, which is not a published TCP port of the container"
@@ -109,7 +114,7 @@ def registration(
         "Port": port,
         "Tags": [tag.strip() for tag in said.get("tags", "").split(",") if tag.strip()],
         "Meta": meta,
-        "Check": check_of(kind, address, port, path),
+        "Check": check_of(kind, address, port, path, interval),
     }
     # Consul doesn't show a check as it was registered; whether it is this one is told by a digest.
     meta[DEFINITION] = digest(json.dumps(made, sort_keys=True))

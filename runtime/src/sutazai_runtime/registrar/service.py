@@ -16,10 +16,11 @@ from sutazai_runtime.core.settings import CannotStart, ConsulSettings, read_secr
 from sutazai_runtime.core.tls import Tls
 from sutazai_runtime.registrar.registrations import PREFIX, change, wanted
 from sutazai_runtime.registrar.settings import RegistrarSettings
+from sutazai_runtime.registrar.stopping import Stopping
 
 log = logging.getLogger(__name__)
 
-EVENTS = ("start", "die", "health_status")
+EVENTS = ("start", "kill", "die", "health_status")
 PAUSE_SECONDS = 1.0
 TIMEOUT_SECONDS = 5.0
 
@@ -46,6 +47,7 @@ class Registrar:
         self.docker = Docker(str(settings.docker_socket), TIMEOUT_SECONDS)
         self.consul = Consul.connect(consul.url, Tls(str(consul.ca_file or "")), lambda: self._token, TIMEOUT_SECONDS)
         self.look, self.ended = threading.Event(), threading.Event()
+        self.stopping = Stopping()
         self._complaint = ""
         self._wrong: set[str] = set()
 
@@ -85,7 +87,8 @@ class Registrar:
     def _sync(self) -> None:
         # Read each time, so that a rotated token needs no restart.
         self._token = read_secret(self._token_file, "SUTAZAI_CONSUL_TOKEN_FILE") if self._token_file else ""
-        running = self.docker.list_containers({"status": ["running"]})
+        stopping = self.stopping.containers()
+        running = [each for each in self.docker.list_containers({"status": ["running"]}) if each["Id"] not in stopping]
         labelled = [each for each in running if any(label.startswith(PREFIX) for label in each.get("Labels") or {})]
         want, found = wanted(labelled, self.settings.address, self.settings.node, self._token)
         wrong = {str(each) for each in found}
@@ -109,6 +112,7 @@ class Registrar:
         """Trigger a sync when the event stream opens, and after each event."""
         while not self.ended.is_set():
             with contextlib.suppress(Unreachable, Refused):  # the next sync logs the error
-                for _line in self.docker.events({"type": ["container"], "event": EVENTS}):
+                for line in self.docker.events({"type": ["container"], "event": EVENTS}):
+                    self.stopping.note(line)
                     self.look.set()
             self.ended.wait(PAUSE_SECONDS)

@@ -1,0 +1,144 @@
+# Apache License 2.0 (see LICENSE)
+"""Adds the routes of the variable `applications` to the gateway's table. Pure functions."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Any
+
+from ansible_collections.sutazai.platform.plugins.module_utils.applications.routes import ROOT, route_settings
+from ansible_collections.sutazai.platform.plugins.module_utils.gateway.model import (
+    ActiveCheck,
+    Consumer,
+    Host,
+    Route,
+    Service,
+    Share,
+    Table,
+    Tls,
+    Upstream,
+)
+from ansible_collections.sutazai.platform.plugins.module_utils.gateway.routes import Problem, WrongTable, examine
+
+NAME = re.compile(r"[a-z][a-z0-9-]{0,19}")
+UPSTREAM = "applications-fabio"
+#: Fabio routes to a failed host until Consul marks the host as failed. With two replicas, half of the attempts fail in that time.
+RETRIES = 8
+
+
+@dataclass(frozen=True)
+class Application:
+    name: str
+    #: The services that authenticate their clients themselves.
+    own: tuple[str, ...]
+
+    @property
+    def route(self) -> str:
+        """The name that a consumer's `routes` can list."""
+        return f"app-{self.name}"
+
+    @property
+    def path(self) -> str:
+        return f"{ROOT}/{self.name}"
+
+
+def invalid(what: str, remedy: str, where: str = "applications") -> WrongTable:
+    return WrongTable([Problem(what, where, remedy)], "applications")
+
+
+def routed(applications: Any) -> list[Application]:
+    """The applications that are not absent. Raises WrongTable."""
+    if not isinstance(applications or [], (list, tuple)):
+        raise invalid("applications is not a list.", "Use a list with one entry for each application.")
+    found = []
+    for entry in applications or []:
+        name = str(entry.get("name", "")) if isinstance(entry, Mapping) else ""
+        if not NAME.fullmatch(name):
+            raise invalid(f"{name!r} is not a valid name.", "Use up to 20 lower-case letters, digits and hyphens.")
+        if entry.get("state") == "absent":
+            continue
+        routes, where = entry.get("routes") or {}, f"applications[{name}]"
+        if not isinstance(routes, Mapping):
+            raise invalid("routes is not a mapping.", "Use the names of the services as keys.", where)
+        try:
+            settings = {str(key): route_settings(str(key), value) for key, value in routes.items() if value}
+        except ValueError as error:
+            raise invalid("A route is invalid.", str(error), where) from None
+        own = sorted(service for service, route in settings.items() if route.get("authentication") == "own")
+        found.append(Application(name, tuple(own)))
+    return found
+
+
+def routes_of(application: Application) -> list[Route]:
+    """Two routes for each path, because only GET and HEAD may be repeated after they were sent."""
+    routes = [Route(application.route, application.route, application.path)]
+    for service in application.own:
+        # Service names can contain characters that route names cannot.
+        name = f"own-{application.name}-{hashlib.sha256(service.encode()).hexdigest()[:12]}"
+        routes.append(Route(name, application.route, f"{application.path}/{service}", needs_key=False))
+    return routes + [
+        replace(each, name=f"get-{each.name}", methods=("GET", "HEAD"), repeatable=True) for each in routes
+    ]
+
+
+def service_of(application: Application, fabio: Mapping[str, Any]) -> Service:
+    secure = str(fabio.get("fabio_tls_enabled", True)).lower() not in ("false", "no", "off", "0")
+    return Service(
+        application.route,
+        (Share(UPSTREAM, 1),),
+        protocol="https" if secure else "http",
+        idle_timeout_seconds=float(fabio.get("fabio_answer_timeout_seconds", 300)),
+        retries=RETRIES,
+        tls=Tls(f"{fabio.get('fabio_service', 'fabio')}.service.consul") if secure else None,
+        active_check=ActiveCheck("/health", interval_seconds=2, timeout_seconds=1, unhealthy_after=2),
+    )
+
+
+def permitted(consumer: Consumer, table: Table, applications: Iterable[Application]) -> Consumer:
+    """Applications do not enforce tenants, so a consumer with tenants gets only the applications that it lists."""
+    if consumer.tenants and not consumer.routes:
+        return replace(consumer, routes=tuple(route.name for route in table.routes))
+    reading = (f"get-{each.route}" for each in applications if each.route in consumer.routes)
+    return replace(consumer, routes=(*consumer.routes, *reading))
+
+
+def conflicts(table: Table, applications: Iterable[Application]) -> list[Problem]:
+    problems = []
+    names = {*table.upstreams, *table.services, *(route.name for route in table.routes)}
+    for application in applications:
+        for name in sorted(names & {UPSTREAM, *(route.name for route in routes_of(application))}):
+            what = f"The application {application.name} needs the name {name}."
+            problems.append(Problem(what, "gateway_routes", f"Rename the entry {name}."))
+        for route in table.routes:
+            if f"{route.path}/".startswith(f"{application.path}/"):
+                what = f"The path {route.path} belongs to the application {application.name}."
+                problems.append(Problem(what, f"gateway_routes.routes[{route.name}].path", "Use another path."))
+    return problems
+
+
+def read(document: Any, applications: Any = None, fabio: Iterable[Mapping[str, Any]] = ()) -> Table:
+    """`gateway_routes` with the applications' routes. `fabio` has the variables of each Fabio host. Raises WrongTable."""
+    found = routed(applications)
+    table, problems = examine(document, more_routes=[application.route for application in found])
+    problems += conflicts(table, found)
+    if problems:
+        raise WrongTable(problems)
+    return extended(table, found, list(fabio)) if found else table
+
+
+def extended(table: Table, applications: Sequence[Application], fabio: Sequence[Mapping[str, Any]]) -> Table:
+    if not fabio:
+        raise invalid("The gateways reach applications through Fabio.", "Add hosts to the group fabio.")
+    hosts = tuple(
+        Host(str(host.get("fabio_address") or host["platform_address"]), int(host.get("fabio_port", 9999)))
+        for host in fabio
+    )
+    return Table(
+        {**table.upstreams, UPSTREAM: Upstream(UPSTREAM, hosts)},
+        {**table.services, **{each.route: service_of(each, fabio[0]) for each in applications}},
+        (*table.routes, *(route for each in applications for route in routes_of(each))),
+        tuple(permitted(consumer, table, applications) for consumer in table.consumers),
+    )

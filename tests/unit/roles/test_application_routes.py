@@ -1,0 +1,99 @@
+"""How the variable `applications` reaches the registrar, the gateways, Prometheus and the autoscaler."""
+
+from __future__ import annotations
+
+import runpy
+from typing import Any
+
+import pytest
+from ansible_collections.sutazai.platform.plugins.module_utils.applications.routes import service_labels
+from ansible_collections.sutazai.platform.plugins.module_utils.gateway import applications, kong, routes
+
+from tests.unit.plugins.module_utils.gateway.test_gateway_routes import sound
+from tests.unit.roles.rendering import ROLES, Role
+from tests.unit.roles.test_autoscaler_role import INVENTORY
+
+METRIC = {"type": "queue_length", "target": 100, "scale_up_threshold": 200, "scale_down_threshold": 50}
+RULE = {"min_replicas": 2, "max_replicas": 5, "metrics": [METRIC]}
+SHOP = {"name": "shop", "routes": {"open": {"authentication": "own"}, "admin": False}, "scaling": {"worker": RULE}}
+ABSENT = {**SHOP, "name": "old", "state": "absent"}
+FABIO = [{"platform_address": "10.20.0.11"}]
+
+
+def test_a_port_gets_a_tcp_check_and_a_prefix_that_ends_with_a_slash() -> None:
+    labels = service_labels("shop", "api", [8080, 9090], None, None)
+    assert labels.container["sutazai.tags"] == "urlprefix-/apps/shop/api/ strip=/apps/shop/api"
+    assert (labels.container["sutazai.check"], labels.container["sutazai.port"]) == ("tcp", "8080")
+    assert service_labels("shop", "api", [], {"port": 80, "check_path": "/"}, None).container["sutazai.check"] == "http"
+
+
+def test_a_service_without_a_route_publishes_nothing_and_can_be_scaled() -> None:
+    labels = service_labels("shop", "api", [8080], False, RULE)
+    assert (labels.container, labels.ports, labels.route) == ({}, [], "")
+    assert labels.service["swarm.autoscaler.maximum"] == "5"
+
+
+@pytest.mark.parametrize(
+    ("route", "scaling", "message"),
+    [
+        (True, None, "Set routes.api.port"),
+        ({"port": True}, None, "routes.api.port is True"),
+        ({"prot": 80}, None, "routes.api.prot is not"),
+        ({"authentication": "none"}, None, "Use key or own"),
+        ({"check_path": "health"}, None, "Start with a slash"),
+        (None, {**RULE, "min_replicas": 9}, "scaling.api.min_replicas"),
+    ],
+)
+def test_invalid_settings_are_rejected(route: Any, scaling: Any, message: str) -> None:
+    with pytest.raises(ValueError, match=message):
+        service_labels("shop", "api", [], route, scaling)
+
+
+def test_the_table_is_unchanged_without_applications() -> None:
+    assert applications.read(sound(), [ABSENT]) == applications.read(sound()) == routes.read(sound())
+
+
+def test_a_conflicting_path_and_missing_fabio_hosts_are_rejected() -> None:
+    table = sound()
+    with pytest.raises(routes.WrongTable, match="group fabio"):
+        applications.read(table, [SHOP])
+    table["routes"][0]["path"] = "/apps/shop/open/x"
+    with pytest.raises(routes.WrongTable, match="belongs to the application shop"):
+        applications.read(table, [SHOP], FABIO)
+
+
+def test_kong_requires_a_key_on_every_route_but_those_with_their_own_authentication() -> None:
+    table = {**sound(), "consumers": [{"name": "billing", "keys": ["k" * 32], "tenants": [1]}]}
+    rendered = kong.render(applications.read(table, [SHOP], FABIO))
+    assert "key-auth" not in [plugin["name"] for plugin in rendered["plugins"]]
+    for route in (route for service in rendered["services"] for route in service["routes"]):
+        plugins = {plugin["name"] for plugin in route.get("plugins", [])}
+        assert ("key-auth" in plugins) == ("/apps/shop/open" not in route["paths"][0])
+        assert ("acl" in plugins) == route["name"].endswith("app-shop")
+
+
+def test_scaling_rules_use_the_swarm_name_and_the_virtual_host_of_the_application() -> None:
+    role = Role("autoscaler", INVENTORY, applications=[SHOP, ABSENT], autoscaler_worker_rules={})
+    rules = role.value("__autoscaler_all_rules")
+    assert set(rules) == {"ai-agent", "shop_worker"}
+    assert rules["shop_worker"]["metrics"] == [{**METRIC, "virtual_host": "app-shop", "queues": ["worker"]}]
+    assert role.value("__autoscaler_problems") == []
+
+
+@pytest.mark.parametrize("listed", [[], [SHOP]])
+def test_the_registrar_may_register_the_prefix_only_with_applications(listed: list[dict[str, Any]]) -> None:
+    policy = Role("registrar", INVENTORY, applications=listed).value("__registrar_policy")
+    assert ('service_prefix "app-"' in policy["rules"]) == bool(listed)
+
+
+def test_an_instance_on_a_failed_host_is_not_counted_as_healthy() -> None:
+    count = runpy.run_path(str(ROLES / "prometheus/files/consul_targets.py"))["healthy_instances"]
+    checks = [
+        ("down", "", "", "critical"),
+        ("down", "a1", "app-shop-api", "passing"),
+        ("up", "a2", "app-shop-api", "critical"),
+        ("up", "b1", "app-blog-api", "passing"),
+        ("up", "c1", "ai-agent", "passing"),
+    ]
+    text = count([dict(zip(("Node", "ServiceID", "ServiceName", "Status"), check, strict=True)) for check in checks])
+    assert [line.partition("=")[2] for line in text.splitlines()[2:]] == ['"app-blog-api"} 1', '"app-shop-api"} 0']
