@@ -12,7 +12,9 @@ argument_specs:
         type: str
         default: "{{ platform_address }}"
       registrar_services:
-        description: Consul services that the registrar may register. Its ACL token has no write access to other services.
+        description: >-
+          Consul services that the registrar may register. If C(applications) is not empty, its ACL token can also register names that start with
+          C(app-). The token has no write access to other services.
         type: list
         elements: str
         default: [ai-agent, ai-agent-grpc]
