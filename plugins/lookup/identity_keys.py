@@ -30,56 +30,14 @@ _raw:
   elements: str
 """
 
-import contextlib
-import os
-import re
-import secrets
-import tempfile
 from collections.abc import Mapping
-from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
+from ansible_collections.sutazai.platform.plugins.plugin_utils.stored_keys import checked, stored
 
 VARIABLE = "platform_identity_keys"
-KEY = re.compile(r"[!-~]{32,}")
-
-
-def checked(keys: Any, source: str) -> list[str]:
-    if not isinstance(keys, list) or not keys:
-        raise AnsibleLookupError(f"{source} must list at least one key. Generate a key with openssl rand -hex 32.")
-    for number, key in enumerate(keys, 1):
-        if not isinstance(key, str) or not KEY.fullmatch(key):
-            raise AnsibleLookupError(
-                f"Key number {number} in {source} must be a string of at least 32 ASCII characters without spaces. "
-                "Generate a key with openssl rand -hex 32."
-            )
-    return [str(key) for key in keys]
-
-
-def create(path: Path) -> None:
-    """Of several forks, the first one wins: a link never replaces a file, and appears with its whole content."""
-    path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-    with tempfile.NamedTemporaryFile("w", dir=path.parent, prefix=f".{path.name}.") as file:
-        file.write(f"{secrets.token_hex(32)}\n")
-        file.flush()
-        os.fsync(file.fileno())
-        with contextlib.suppress(FileExistsError):
-            os.link(file.name, path)
-
-
-def stored(directory: str, check_mode: bool) -> list[str]:
-    path = Path(directory).expanduser() / "identity.keys"
-    try:
-        if not path.exists():
-            if check_mode:
-                return [secrets.token_hex(32)]
-            create(path)
-        lines = [line.strip() for line in path.read_text(encoding="ascii", errors="replace").splitlines()]
-    except OSError as error:
-        raise AnsibleLookupError(f"Cannot use {path}: {error}. Fix its permissions, or set {VARIABLE}.") from error
-    return checked([line for line in lines if line], str(path))
 
 
 class LookupModule(LookupBase):
@@ -90,4 +48,4 @@ class LookupModule(LookupBase):
         directory = self._templar.template(known.get("platform_state_directory"))
         if not directory:
             raise AnsibleLookupError(f"API consumers need a signing key. Set platform_state_directory or {VARIABLE}.")
-        return stored(str(directory), bool(known.get("ansible_check_mode")))
+        return stored(str(directory), "identity.keys", VARIABLE, bool(known.get("ansible_check_mode")))

@@ -1,0 +1,95 @@
+"""The plan of the applications in the inventory."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: applications
+short_description: Return the deployment plan of the variable applications
+version_added: "0.2.0"
+author: SutazAI platform team (@sutazai)
+description:
+  - Reads the variable C(applications) and its Compose files, and returns each application's networks, stores and Swarm services.
+  - Fails with one message that lists every problem. The plan contains secrets, so use it only in tasks with C(no_log).
+  - The stores' passwords are derived from C(platform_applications_key). If that variable is not set, the lookup uses the file
+    C(applications.key) in C(platform_state_directory), and creates that file except in check mode.
+  - The Compose files are read once in each run.
+requirements:
+  - Docker Compose 2 or later on the controller
+options:
+  _terms:
+    description: With V(stores), the result has no C(services).
+    type: list
+    elements: str
+    required: false
+"""
+
+EXAMPLES = r"""
+- name: List the applications' routes
+  ansible.builtin.debug:
+    msg: "{{ query('sutazai.platform.applications') | map(attribute='services') | flatten | map(attribute='route') | select }}"
+"""
+
+RETURN = r"""
+_raw:
+  description:
+    - One dictionary for each application, with C(name), C(state), C(delete_data), C(slot), C(settings), C(warnings), C(network),
+      C(image_archives), C(stores) and C(services). An absent application has no stores and no services.
+  type: list
+  elements: dict
+"""
+
+import fcntl
+import hashlib
+import json
+import os
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from ansible import constants
+from ansible.errors import AnsibleLookupError
+from ansible.plugins.lookup import LookupBase
+from ansible_collections.sutazai.platform.plugins.module_utils.applications import plan
+from ansible_collections.sutazai.platform.plugins.module_utils.common.problems import message
+from ansible_collections.sutazai.platform.plugins.plugin_utils.application_inputs import native, platform
+from ansible_collections.sutazai.platform.plugins.plugin_utils.stored_keys import checked, stored
+
+KEY_VARIABLE = "platform_applications_key"
+
+
+class LookupModule(LookupBase):
+    def run(self, terms: list[str], variables: Mapping[str, Any] | None = None, **options: Any) -> list[Any]:
+        if list(terms) not in ([], ["stores"]):
+            raise AnsibleLookupError("The only term of the lookup applications is 'stores'.")
+        known = variables or {}
+        if not (entries := self.value(known, "applications")):
+            return []
+        directory, subnet = (
+            self.value(known, f"platform_{name}") for name in ("state_directory", "applications_subnet")
+        )
+        key = self.value(known, KEY_VARIABLE)
+        # Each task runs in a new child of the run's process. Ansible deletes this private directory when the run ends.
+        inputs = repr((os.getppid(), entries, platform(known, directory, subnet, str(key))))
+        cache = Path(constants.DEFAULT_LOCAL_TMP) / f"applications-{hashlib.sha256(inputs.encode()).hexdigest()}"
+        with open(cache, "a+", encoding="utf-8", opener=lambda path, flags: os.open(path, flags, 0o600)) as file:
+            fcntl.flock(file, fcntl.LOCK_EX)
+            file.seek(0)
+            if not (text := file.read()):
+                key = self.key(key, directory, bool(known.get("ansible_check_mode")))
+                applications, problems = plan.build(entries, platform(known, directory, subnet, key))
+                if problems:
+                    raise AnsibleLookupError(message(problems, "The applications can't be deployed"))
+                text = json.dumps(applications)
+                file.write(text)
+        omitted = "services" if terms else ""
+        return [{name: value for name, value in each.items() if name != omitted} for each in json.loads(text)]
+
+    def value(self, variables: Mapping[str, Any], name: str) -> Any:
+        return native(self._templar.template(variables.get(name)))
+
+    def key(self, given: Any, directory: Any, check_mode: bool) -> str:
+        if given is not None:
+            return checked([given], KEY_VARIABLE)[0]
+        if not directory:
+            raise AnsibleLookupError(f"Applications need a key. Set platform_state_directory or {KEY_VARIABLE}.")
+        return stored(str(directory), "applications.key", KEY_VARIABLE, check_mode)[0]

@@ -1,0 +1,142 @@
+"""Runs `docker compose config` on the controller, which needs no Docker daemon."""
+
+from __future__ import annotations
+
+import functools
+import json
+import os
+import re
+import shutil
+import subprocess
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from .report import Report, setting
+from .settings import as_list
+
+TIMEOUT_SECONDS = 120
+UNSET = re.compile(r'The \\?"(\w+)\\?" variable is not set|required variable (\w+) is missing a value')
+# After these words, Compose quotes its input, which may be a secret.
+QUOTED_INPUT = re.compile(r"(in variable name|unterminated quoted value|Invalid template|with another \$).*", re.S)
+
+
+@functools.cache
+def find_command(search_path: str | None) -> tuple[str, ...]:
+    """Compose 2 or later. Docker finds a user's plugin through --config, because the environment is empty."""
+    configuration = os.environ.get("DOCKER_CONFIG") or os.path.expanduser("~/.docker")
+    for name, arguments in (("docker-compose", ()), ("docker", ("--config", configuration, "compose"))):
+        if program := shutil.which(name, path=search_path):
+            command = (os.path.abspath(program), *arguments)
+            try:
+                result = run([*command, "version", "--short"], {}, "")
+            except (OSError, subprocess.TimeoutExpired):
+                continue
+            if result.returncode == 0 and not re.match(r"v?1\.", result.stdout):
+                return command
+    return ()
+
+
+def run(command: list[str], environment: Mapping[str, str], stdin: str) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(
+        command,
+        env=environment,
+        input=stdin,
+        capture_output=True,
+        encoding="utf-8",
+        errors="replace",
+        timeout=TIMEOUT_SECONDS,
+        check=False,
+    )
+
+
+def unescaped(value: Any) -> Any:
+    """Compose doubles each $ in its output."""
+    if isinstance(value, dict):
+        return {unescaped(key): unescaped(each) for key, each in value.items()}
+    if isinstance(value, list):
+        return [unescaped(each) for each in value]
+    return value.replace("$$", "$") if isinstance(value, str) else value
+
+
+def absolute(directory: Path, paths: str | list[str]) -> list[Path]:
+    return [Path(os.path.abspath(directory / os.path.expanduser(path))) for path in as_list(paths)]
+
+
+def project_directory(entry: Mapping[str, Any], inventory: Path) -> Path:
+    files = absolute(inventory, entry.get("compose_file", []))
+    return files[0].parent if files else inventory
+
+
+def failure(stderr: str, secrets: list[str]) -> str:
+    text = " ".join(line for line in stderr.splitlines() if "level=warning" not in line)
+    for secret in sorted(secrets, key=len, reverse=True):
+        if len(secret) > 3:
+            text = text.replace(secret, "***")
+    return QUOTED_INPUT.sub(r"\1", text).strip().rstrip(".")[:600]
+
+
+def configuration(
+    entry: Mapping[str, Any], inventory: Path, extensions: Mapping[str, Any], report: Report
+) -> dict[str, Any] | None:
+    directory = project_directory(entry, inventory)
+    variables = {
+        name: str(value).lower() if isinstance(value, bool) else str(value)
+        for name, value in entry.get("variables", {}).items()
+    }
+    command = [*find_command(os.environ.get("PATH")), f"--project-name={entry['name']}"]
+    command += [f"--project-directory={directory}"]
+    command += [f"--env-file={path}" for path in absolute(inventory, entry.get("env_file", []))]
+    command += [f"--profile={profile}" for profile in entry.get("profiles", [])]
+    command += [f"--file={path}" for path in absolute(inventory, entry.get("compose_file", []))]
+    override = {**{key: entry[key] for key in ("services", "volumes") if entry.get(key)}, **extensions}
+    command += ["--file=-"] if override else []
+    # The consistency check rejects container_name with replicas, which works here as an alias.
+    command += ["config", "--no-consistency", "--format=json"]
+    try:
+        result = run(command, {"PWD": str(directory), **variables}, json.dumps(override, ensure_ascii=False))
+    except (OSError, subprocess.TimeoutExpired) as error:
+        report.problem(f"Docker Compose did not finish: {error}.", "Check the Compose files and the installation.")
+        return None
+    if unset := sorted({plain or required for plain, required in UNSET.findall(result.stderr)}):
+        report.problem(
+            f"These variables have no value: {', '.join(unset)}.",
+            f"Set them in env_file or with {setting(variables=dict.fromkeys(unset, '...'))}. An empty string is "
+            "a value. Write $$ for a literal $.",
+        )
+    if result.returncode == 0:
+        return dict(unescaped(json.loads(result.stdout)))
+    if "is missing a value" not in result.stderr:
+        report.problem(
+            f"Docker Compose rejects the application: {failure(result.stderr, list(variables.values()))}.",
+            "Fix the Compose files, or create the file that they need.",
+        )
+    return None
+
+
+def load(entry: Mapping[str, Any], inventory: Path, report: Report) -> dict[str, Any] | None:
+    """The Compose model. A secret or config that comes from a variable gets that variable's value as `content`."""
+    if not find_command(os.environ.get("PATH")):
+        report.problem(
+            "Docker Compose 2 or later is not installed on the controller.",
+            "Install it as docs/compose.md describes. It needs no Docker daemon.",
+        )
+        return None
+    missing = [
+        (key, path)
+        for key in ("compose_file", "env_file")
+        for path in absolute(inventory, entry.get(key, []))
+        if not os.path.isfile(path)
+    ]
+    for key, path in missing:
+        report.problem(f"{path} is not a file.", f"Fix {key}. A relative path starts at {inventory}.")
+    project = None if missing else configuration(entry, inventory, {}, report)
+    if project is None:
+        return None
+    files = [each for kind in ("secrets", "configs") for each in project.get(kind, {}).values()]
+    if wanted := {each["environment"]: f"${{{each['environment']}:-}}" for each in files if "environment" in each}:
+        values = configuration(entry, inventory, {"x-values": wanted}, Report(report.application)) or {}
+        for each in files:
+            if "environment" in each:
+                each["content"] = values.get("x-values", {}).get(each["environment"], "")
+    return project

@@ -1,0 +1,215 @@
+"""Turns the variable `applications` into the plan that the roles deploy."""
+
+from __future__ import annotations
+
+import graphlib
+import hashlib
+import ipaddress
+import os
+from collections import defaultdict
+from collections.abc import Mapping
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from ..common.problems import Problem, merged, name_list
+from ..postgresql import application_settings
+from . import compose, keys, services, settings, stores
+from .mounts import Directories
+from .report import Report, Service, setting
+
+DEFAULT_SUBNET = "172.28.0.0/15"
+SLOT_ADDRESSES = 1024
+PROJECT_KEYS = ("name", "version", "services", "networks", "volumes", "secrets", "configs", "models")
+
+
+@dataclass(frozen=True)
+class Platform:
+    inventory_directory: Path
+    state_directory: Path | None
+    subnet: str
+    key: str
+    groups: Mapping[str, Any]
+
+
+def network(name: str, slot: int, subnet: ipaddress.IPv4Network) -> dict[str, str]:
+    bridge, overlay = ipaddress.IPv4Network((int(subnet[0]) + slot * SLOT_ADDRESSES, 22)).subnets()
+    return {
+        "overlay": f"{name}_default",
+        "overlay_subnet": str(overlay),
+        "bridge": f"{name}_bridge",
+        "interface": f"app-{slot}",
+        "bridge_subnet": str(bridge),
+        "gateway": str(bridge[1]),
+    }
+
+
+def check_references(entry: Mapping[str, Any], known: set[str], deployed: set[str], report: Report) -> None:
+    references = {key: entry.get(key, []) for key in ("exclude", "ignore")}
+    references.update({f"allow.{key}": entry.get("allow", {}).get(key, []) for key in ("docker_socket", "privileged")})
+    references["stores"] = [name for name, kind in entry.get("stores", {}).items() if kind == "none"]
+    for key, names in references.items():
+        for name in sorted(set(names) - known):
+            report.problem(f"{key} names {name}, which is not a service.", f"Use one of {name_list(sorted(known))}.")
+    for key in ("routes", "scaling"):
+        for name in sorted(set(entry.get(key, {})) - deployed):
+            report.problem(f"{key} names {name}, which is not a deployed service.", f"Remove it from {key}.")
+
+
+def dependencies(deployed: list[Service], known: set[str], report: Report) -> dict[str, list[str]]:
+    names, graph = {service.name for service in deployed}, {}
+    for service in deployed:
+        needed = service.get("depends_on", {})
+        graph[service.name] = sorted(names & set(needed))
+        for name in sorted(set(needed) - known):
+            if needed[name].get("required", True):
+                service.reject("depends_on", f"{name} is not an active service.", "Add its profile to profiles.")
+    try:
+        graphlib.TopologicalSorter(graph).prepare()
+    except graphlib.CycleError as error:
+        report.problem(f"depends_on has a cycle: {', '.join(error.args[1])}.", "Remove one of these dependencies.")
+    return graph
+
+
+def share_builds(planned: list[dict[str, Any]]) -> None:
+    """A service may use the image that another service builds."""
+    builds = {each["swarm"]["image"]: each["build"] for each in planned if each["build"] and each["swarm"]["image"]}
+    for each in planned:
+        each["build"] = each["build"] or builds.get(each["swarm"]["image"])
+
+
+def warn_about_layout(deployed: list[Service], planned: list[dict[str, Any]], report: Report) -> None:
+    users = defaultdict(list)
+    for each in planned:
+        for volume in each["pinned_volumes"]:
+            users[volume].append(each["name"])
+    for volume, names in users.items():
+        report.warnings.append(
+            f"The volume {volume} is a single point of failure: it keeps {name_list(names)} on one host. "
+            "An NFS volume avoids this."
+        )
+    if len({frozenset(service.get("networks", ["default"])) for service in deployed}) > 1:
+        report.warnings.append("The Compose networks become one network, so all services can reach each other.")
+
+
+def add_contents(application: dict[str, Any], platform: Platform, report: Report) -> None:
+    entry, inventory = application["settings"], platform.inventory_directory
+    for path in compose.absolute(inventory, entry.get("image_archives", [])):
+        application["image_archives"].append(str(path))
+        if not os.path.isfile(path):
+            report.problem(f"{path} is not a file.", "Create it with docker save, or remove it from image_archives.")
+    if (project := compose.load(entry, inventory, report)) is None:
+        return
+    for key in project:
+        if key not in PROJECT_KEYS and not key.startswith("x-"):
+            report.problem(f"The platform does not support the top-level key {key}.", "Remove it.")
+    directories = Directories(compose.project_directory(entry, inventory), inventory, platform.state_directory)
+    # A name in `stores` needs no service, so that a file can use a store that another file used to start.
+    models = {name: {} for name, kind in entry.get("stores", {}).items() if kind != "none"}
+    models.update(project.setdefault("services", {}))
+    deployed, found = [], application["stores"]
+    for name in sorted(set(models) - set(entry.get("exclude", [])), key=lambda name: (not models[name], name)):
+        service = Service(name, models[name], project, entry, report)
+        keys.drop_ignored(service)
+        if (kind := stores.kind_of(service)) == "none":
+            deployed.append(service)
+        elif kind not in found:
+            stores.missing_group(service, kind, platform.groups)
+            store = stores.store(service, kind, application["slot"], platform.key, directories)
+            found[kind] = {"names": services.names(service), **store}
+        elif not service.keys:
+            found[kind]["names"].append(name)
+        else:
+            why = f"An application has only one {kind}, and {found[kind]['names'][0]} is the first."
+            service.problem("image", why, f"Run this container with {setting(stores={name: 'none'})}.")
+    check_references(entry, set(models), {service.name for service in deployed}, report)
+    if not deployed and not found:
+        report.problem("The application has no active service.", "Check profiles and exclude.")
+    graph = dependencies(deployed, set(models), report)
+    jobs = {
+        name
+        for service in deployed
+        for name, dependency in service.get("depends_on", {}).items()
+        if dependency.get("condition") == "service_completed_successfully"
+    }
+    store_names = [name for store in found.values() for name in store["names"]]
+    for service in deployed:
+        for name in sorted(set(services.names(service)) & set(store_names)):
+            service.problem("name", f"{name} is also the name of a store.", "Rename one of them.")
+        planned = services.plan(service, service.name in jobs, application["network"], store_names, directories)
+        application["services"].append({**planned, "depends_on": graph[service.name]})
+    share_builds(application["services"])
+    warn_about_layout(deployed, application["services"], report)
+
+
+def check_store_settings(application: dict[str, Any], report: Report) -> None:
+    if store := application["stores"].get("postgresql"):
+        own = setting(stores={store["names"][0]: "none"})
+        for problem in application_settings.problems([application]):
+            report.problem(problem, f"Fix this, or run the container with {own}.")
+
+
+def collisions(applications: list[dict[str, Any]]) -> list[Problem]:
+    problems = []
+    owners: dict[tuple[str, Any], str] = {}
+    free = next((slot for slot in range(settings.SLOTS) if all(each["slot"] != slot for each in applications)), 0)
+    for application in applications:
+        name = application["name"]
+        claims = [("name", name, name, "Rename one of them.")]
+        remedy = f"Set {setting(slot=free)} for the application that is not deployed yet."
+        claims += [("slot", application["slot"], name, remedy)] if ("name", name) not in owners else []
+        claims += [
+            ("Consul service name", each["consul_service"], f"{name}/{each['name']}", "Rename one of the services.")
+            for each in application["services"]
+            if each["consul_service"] and ("name", name) not in owners
+        ]
+        for kind, value, owner, remedy in claims:
+            if (kind, value) in owners:
+                what = f"{owners[kind, value]} and {owner} have the same {kind}, {value}."
+                problems.append(Problem(what, f"application {name}", remedy))
+            owners.setdefault((kind, value), owner)
+    return problems
+
+
+def build(entries: Any, platform: Platform) -> tuple[list[dict[str, Any]], list[Problem]]:
+    """The plan is valid only if there are no problems."""
+    if not settings.list_of(settings.mapping)(entries):
+        return [], [Problem("applications is not a list of mappings.", "variable applications", "See docs/compose.md.")]
+    try:
+        subnet = ipaddress.IPv4Network(platform.subnet)
+    except ValueError:
+        what = f"{platform.subnet} is not an IPv4 network."
+        return [], [Problem(what, "variable platform_applications_subnet", f"Use a network such as {DEFAULT_SUBNET}.")]
+    applications, problems = [], []
+    for number, entry in enumerate(entries, 1):
+        report = Report(str(entry.get("name") or f"number {number}"))
+        settings.validate(entry, report)
+        name = report.application
+        slot = entry.get("slot", hashlib.sha256(name.encode()).digest()[0] % settings.SLOTS)
+        if not report.problems and (slot + 1) * SLOT_ADDRESSES > subnet.num_addresses:
+            remedy = "Set a lower slot, or make platform_applications_subnet a /15. Each slot needs a /22."
+            report.problem(f"Slot {slot} is outside {subnet}.", remedy)
+        if not report.problems:
+            application = {
+                "name": name,
+                "state": entry.get("state", "present"),
+                "delete_data": entry.get("delete_data", False),
+                "slot": slot,
+                "settings": entry,
+                "warnings": report.warnings,
+                "network": network(name, slot, subnet),
+                "image_archives": [],
+                "stores": {},
+                "services": [],
+            }
+            applications.append(application)
+            if application["state"] == "present":
+                try:
+                    add_contents(application, platform, report)
+                    check_store_settings(application, report)
+                except OSError as error:
+                    report.problem(f"Cannot read {error.filename}: {error.strerror}.", "Fix its permissions.")
+        problems += report.problems
+    if applications and not platform.groups.get("agents"):
+        problems.append(Problem("Applications run on the group agents, which is empty.", "group agents", "Add hosts."))
+    return applications, merged(problems + collisions(applications))

@@ -1,0 +1,106 @@
+"""Validates one entry of the variable `applications`."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from ..common.problems import nearest
+from .report import Report
+from .stores import KINDS
+
+NAME = re.compile(r"[a-z](?:[a-z0-9-]{0,18}[a-z0-9])?")
+SLOTS = 128
+CONSENTS = ("docker_socket", "host_paths", "controller_paths", "privileged", "shared_stores")
+Check = Callable[[Any], bool]
+
+
+def text(value: Any) -> bool:
+    return isinstance(value, str) and bool(value) and "\0" not in value
+
+
+def list_of(check: Check) -> Check:
+    return lambda value: isinstance(value, list) and all(check(each) for each in value)
+
+
+def mapping_of(check: Check) -> Check:
+    return lambda value: isinstance(value, dict) and all(text(key) and check(each) for key, each in value.items())
+
+
+def paths(value: Any) -> bool:
+    return text(value) or list_of(text)(value)
+
+
+def mapping(value: Any) -> bool:
+    return isinstance(value, dict)
+
+
+def variables(value: Any) -> bool:
+    scalars = mapping_of(lambda each: isinstance(each, (str, int, float)) and "\0" not in str(each))
+    return scalars(value) and all(re.fullmatch(r"[A-Za-z_]\w*", name, re.ASCII) for name in value)
+
+
+def login(value: Any) -> bool:
+    return mapping_of(text)(value) and set(value) == {"registry", "username", "password"}
+
+
+KEYS: dict[str, tuple[Check, str]] = {
+    "name": (text, "a name"),
+    "state": (lambda value: value in ("present", "absent"), "present or absent"),
+    "delete_data": (lambda value: isinstance(value, bool), "true or false"),
+    "compose_file": (paths, "a path or a list of paths"),
+    "env_file": (paths, "a path or a list of paths"),
+    "profiles": (list_of(text), "a list of profile names"),
+    "services": (mapping_of(mapping), "a mapping of services in Compose syntax"),
+    "volumes": (mapping_of(lambda value: value is None or mapping(value)), "a mapping of volumes in Compose syntax"),
+    "variables": (variables, "a mapping of variable names to strings or numbers"),
+    "stores": (
+        mapping_of(lambda value: value in (*KINDS, "none")),
+        f"a mapping of service names to {', '.join(KINDS)} or none",
+    ),
+    "exclude": (list_of(text), "a list of service names"),
+    "ignore": (mapping_of(list_of(text)), "a mapping of service names to lists of keys"),
+    "allow": (
+        lambda value: mapping_of(list_of(text))(value) and set(value) <= set(CONSENTS),
+        f"a mapping with lists under {', '.join(CONSENTS)}",
+    ),
+    "image_archives": (list_of(text), "a list of paths"),
+    "registry_logins": (list_of(login), "a list of mappings with registry, username and password"),
+    "egress": (list_of(mapping), "a list of rules"),
+    "routes": (
+        mapping_of(lambda value: isinstance(value, (dict, bool))),
+        "a mapping of service names to route settings or false",
+    ),
+    "scaling": (mapping_of(mapping), "a mapping of service names to scaling rules"),
+    "postgresql": (
+        lambda value: mapping(value) and list_of(text)(value.get("extensions", [])),
+        "a mapping, in which extensions is a list of names",
+    ),
+    "redis": (mapping, "a mapping"),
+    "slot": (lambda value: type(value) is int and 0 <= value < SLOTS, f"a number from 0 to {SLOTS - 1}"),
+}
+
+
+def as_list(value: str | list[str]) -> list[str]:
+    return [value] if isinstance(value, str) else value
+
+
+def validate(entry: Mapping[str, Any], report: Report) -> None:
+    """Values never appear in a message, because they may be secrets."""
+    if not isinstance(entry.get("name"), str) or not NAME.fullmatch(entry["name"]):
+        report.problem(
+            "The name is missing or not valid.",
+            "Use at most 20 lower-case letters, digits and hyphens. Start with a letter, and do not end with a hyphen.",
+        )
+    for key, value in entry.items():
+        if key not in KEYS:
+            guess = nearest(str(key), KEYS)
+            report.problem(f"{key} is not a setting.", f"Use {guess}." if guess else f"Use one of {', '.join(KEYS)}.")
+        elif key != "name" and not KEYS[key][0](value):
+            report.problem(f"The value of {key} is not valid.", f"Set {key} to {KEYS[key][1]}.")
+    if entry.get("state") != "absent":
+        if not entry.get("compose_file") and not entry.get("services"):
+            report.problem("The application has no services.", "Set compose_file or services.")
+        if entry.get("delete_data") is True:
+            report.problem("delete_data applies only to an absent application.", "Remove it, or set state to absent.")

@@ -1,0 +1,170 @@
+"""Recognises the stores in a Compose model, and reads the logins that their clients use."""
+
+from __future__ import annotations
+
+import hmac
+import os
+import re
+from collections.abc import Mapping
+from typing import Any
+
+from .mounts import Directories, content, may_leave_controller
+from .report import Service, setting
+
+PORTS = {"redis": 6379, "postgresql": 5432, "rabbitmq": 5672, "ollama": 11434, "neo4j": 7687, "qdrant": 6333}
+KINDS = tuple(PORTS)
+GROUPS = {**{kind: kind for kind in KINDS}, "redis": "application_redis"}
+SHARED = ("neo4j", "qdrant")
+VECTOR_IMAGES = ("pgvector/pgvector", "ankane/pgvector")
+IMAGES = {
+    "redis": "redis",
+    "postgres": "postgresql",
+    **dict.fromkeys(VECTOR_IMAGES, "postgresql"),
+    "rabbitmq": "rabbitmq",
+    "ollama/ollama": "ollama",
+    "neo4j": "neo4j",
+    "qdrant/qdrant": "qdrant",
+}
+SERVER_COMMANDS = ("redis-server", "postgres", "rabbitmq-server", "serve", "neo4j", "./qdrant")
+PORT_VARIABLES = {"postgresql": "PGPORT", "rabbitmq": "RABBITMQ_NODE_PORT", "qdrant": "QDRANT__SERVICE__HTTP_PORT"}
+INIT_DIRECTORY = "/docker-entrypoint-initdb.d"
+FIRST_REDIS_PORT = 16400
+
+
+def repository(service: Service) -> str:
+    name = re.sub(r"(:[^/@]*)?(@.*)?$", "", service.get("image", ""), count=1)
+    return re.sub(r"^((index\.)?docker\.io/)?(library/)?", "", name)
+
+
+def kind_of(service: Service) -> str:
+    """The kind of store that replaces the service, or `none`."""
+    if chosen := service.settings.get("stores", {}).get(service.name):
+        return str(chosen)
+    kind = IMAGES.get(repository(service), "none")
+    program = os.path.basename((service.get("command") or ["-"])[0])
+    is_server = program.startswith("-") or program in map(os.path.basename, SERVER_COMMANDS)
+    if kind != "none" and (service.get("entrypoint") or service.get("build") or not is_server):
+        service.problem(
+            "image",
+            f"The service has an image of {kind}, but its own command or build, so it may not be the server.",
+            f"Run the container with {setting(stores={service.name: 'none'})}, or replace it by the platform's store "
+            f"with {setting(stores={service.name: kind})}.",
+        )
+        return "none"
+    return kind
+
+
+def variable(service: Service, name: str, default: str, directories: Directories) -> str:
+    """An environment variable, or the secret that its _FILE variant names."""
+    environment = service.get("environment", {})
+    if path := environment.get(f"{name}_FILE"):
+        for secret in service.get("secrets", []):
+            if os.path.join("/run/secrets", secret.get("target", secret["source"])) == path:
+                return content(service, "secrets", secret["source"], directories).rstrip("\n")
+        service.problem("environment", f"{name}_FILE names no secret of the service.", f"Set {name} instead.")
+    return str(environment.get(name) or default)
+
+
+def option(service: Service, *names: str) -> str:
+    """The value of a command-line option. Redis also accepts an option and its value as one argument."""
+    words = service.get("command", [])
+    for word, following in zip(words, [*words[1:], ""], strict=False):
+        for name in names:
+            if word == name or word.startswith((f"{name} ", f"{name}=")):
+                return str(word[len(name) + 1 :] or following)
+    return ""
+
+
+def init_files(service: Service, directories: Directories) -> list[str]:
+    files: dict[str, str] = {}
+    for each in service.get("configs", []):
+        if each.get("target", "").startswith(INIT_DIRECTORY):
+            service.reject("configs", "An initialisation script is a config.", "Use a bind mount for it.")
+    for mount in service.get("volumes", []):
+        source, target = mount.get("source", ""), mount["target"].rstrip("/")
+        if INIT_DIRECTORY not in (target, os.path.dirname(target)):
+            continue
+        key = f"volumes:{mount['target']}"
+        if mount["type"] != "bind" or not os.path.exists(source):
+            service.reject(key, f"{source or target} does not exist on the controller.", "Provide the scripts.")
+        elif may_leave_controller(service, key, source, directories):
+            found = {os.path.basename(target): source}
+            if os.path.isdir(source):
+                found = {name: os.path.join(source, name) for name in os.listdir(source) if target == INIT_DIRECTORY}
+            files.update(found)
+    return [files[name] for name in sorted(files)]
+
+
+def postgresql(service: Service, directories: Directories) -> dict[str, Any]:
+    user = variable(service, "POSTGRES_USER", "postgres", directories)
+    password = variable(service, "POSTGRES_PASSWORD", "", directories)
+    trust = variable(service, "POSTGRES_HOST_AUTH_METHOD", "", directories) == "trust"
+    if not password and not trust:
+        login = setting(services={service.name: {"environment": {"POSTGRES_PASSWORD": "..."}}})
+        service.problem("environment", "PostgreSQL has no password for its clients.", f"Set it with {login}.")
+    extensions = ["vector"] if repository(service) in VECTOR_IMAGES else []
+    name = "app_" + service.report.application.replace("-", "_")
+    return {
+        "client_user": user,
+        "client_password": password,
+        "trust": trust,
+        "client_database": variable(service, "POSTGRES_DB", user, directories),
+        "user": name,
+        "database": name,
+        "extensions": list(dict.fromkeys(extensions + service.settings.get("postgresql", {}).get("extensions", []))),
+        "init_files": init_files(service, directories),
+    }
+
+
+def store(service: Service, kind: str, slot: int, key: str, directories: Directories) -> dict[str, Any]:
+    """The store's part of the plan, without its names."""
+    application, own = service.report.application, setting(stores={service.name: "none"})
+    result: dict[str, Any] = {"port": PORTS[kind]}
+    port = option(service, "--port", "-p") or service.get("environment", {}).get(PORT_VARIABLES.get(kind))
+    if port and port != str(PORTS[kind]):
+        why = f"The platform offers {kind} only at port {PORTS[kind]}."
+        service.problem("command", why, f"Use that port, or run the container with {own}.")
+    if kind in SHARED and kind not in service.settings.get("allow", {}).get("shared_stores", []):
+        service.problem(
+            "image",
+            f"The platform has one {kind} for all its users, so the application could read and change their data.",
+            f"Allow this with {setting(allow={'shared_stores': [kind]})}, or run the container with {own}.",
+        )
+    if kind in ("redis", "postgresql", "rabbitmq"):
+        result["password"] = hmac.new(key.encode(), f"{application}/{kind}".encode(), "sha256").hexdigest()
+    if kind == "redis":
+        result.update(
+            client_password=option(service, "--requirepass"),
+            arguments=service.get("command", []),
+            server_port=FIRST_REDIS_PORT + slot,
+        )
+    elif kind == "postgresql":
+        result.update(postgresql(service, directories))
+    elif kind == "rabbitmq":
+        result.update(
+            client_user=variable(service, "RABBITMQ_DEFAULT_USER", "guest", directories),
+            client_password=variable(service, "RABBITMQ_DEFAULT_PASS", "guest", directories),
+            client_vhost=variable(service, "RABBITMQ_DEFAULT_VHOST", "/", directories),
+            user=f"app-{application}",
+            vhost=f"app-{application}",
+        )
+    elif kind == "neo4j":
+        user, _, password = variable(service, "NEO4J_AUTH", "neo4j/neo4j", directories).partition("/")
+        result.update(client_user=user if password else "", client_password=password)
+    elif kind == "qdrant":
+        result["grpc_port"] = 6334
+    if service.keys:
+        service.warn(
+            f"is replaced by the platform's {kind}. Its volumes, published ports and server settings are not used, "
+            "and its data is not copied."
+        )
+    return result
+
+
+def missing_group(service: Service, kind: str, groups: Mapping[str, Any]) -> None:
+    if not groups.get(GROUPS[kind]):
+        service.problem(
+            "image",
+            f"The application needs {kind}, but the group {GROUPS[kind]} has no hosts.",
+            f"Add hosts to the group, or run the container with {setting(stores={service.name: 'none'})}.",
+        )
