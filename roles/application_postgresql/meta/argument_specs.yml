@@ -8,11 +8,10 @@ argument_specs:
         to the PostgreSQL leader with verified TLS and the application's own role.
     options: &options
       application_postgresql_applications:
-        description: The applications, as the lookup C(sutazai.platform.applications) returns them.
+        description: The applications, with their secrets. The default is the result of the lookup C(sutazai.platform.applications).
         type: list
         elements: dict
         no_log: true
-        default: "{{ query('sutazai.platform.applications', 'stores') }}"
       application_postgresql_max_connections:
         description: Number of PostgreSQL connections that all applications together may open. Keep it well below the cluster's C(max_connections).
         type: int

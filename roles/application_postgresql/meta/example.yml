@@ -1,16 +1,10 @@
 ---
-# Set the variable `applications` in the inventory, and apply the roles patroni, pgbouncer and application_network first.
-- name: Create the applications' databases
-  hosts: postgresql
-  become: true
-  tasks:
-    - name: Create the databases, users and extensions
-      ansible.builtin.include_role:
-        name: sutazai.platform.application_postgresql
-        tasks_from: databases
-
+# Set the variable `applications` in the inventory. First apply the role application_network to these hosts, and this role's
+# entry point `databases` to the group postgresql.
 - name: Connect the applications to their databases
   hosts: swarm_managers:agents
   become: true
+  vars:
+    application_postgresql_max_connections: 100
   roles:
     - sutazai.platform.application_postgresql
