@@ -1,0 +1,76 @@
+# Apache License 2.0 (see LICENSE)
+"""Inspects, builds and saves images through the Docker daemon's socket."""
+
+from __future__ import annotations
+
+import base64
+import http.client
+import json
+import os
+import shutil
+from collections.abc import Iterable, Mapping
+from contextlib import closing
+from typing import Any
+from urllib.parse import quote, urlencode
+
+from ansible_collections.sutazai.platform.plugins.module_utils.application_content.context import DOCKERFILE
+from ansible_collections.sutazai.platform.plugins.module_utils.application_content.images import login_host
+from ansible_collections.sutazai.platform.plugins.module_utils.application_content.trees import ContentError
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import (
+    Engine,
+    EngineRefused,
+    EngineUnreachable,
+    _Connection,
+)
+
+FAILURES = (ContentError, EngineRefused, EngineUnreachable, OSError, http.client.HTTPException)
+
+
+def image_path(name: str) -> str:
+    return f"/images/{quote(name, safe=':@/')}"
+
+
+def inspect(engine: Engine, name: str) -> dict[str, Any]:
+    """Empty if the host does not have the image."""
+    try:
+        return dict(engine.get(f"{image_path(name)}/json"))
+    except EngineRefused as error:
+        if error.status == 404:
+            return {}
+        raise
+
+
+def build(
+    engine: Engine, context: str, query: Mapping[str, str], logins: Iterable[Mapping[str, Any]], timeout: int
+) -> None:
+    accounts: dict[str, dict[str, str]] = {}
+    for each in logins:
+        host = login_host(each["registry"]) or "https://index.docker.io/v1/"
+        accounts.setdefault(host, {"username": str(each["username"]), "password": str(each["password"])})
+    headers = {
+        "Content-Type": "application/x-tar",
+        "Content-Length": str(os.path.getsize(context)),
+        "X-Registry-Config": base64.urlsafe_b64encode(json.dumps(accounts).encode()).decode(),
+    }
+    path = f"{engine.prefix}/build?{urlencode({**query, 'dockerfile': DOCKERFILE, 'forcerm': '1'})}"
+    with closing(_Connection(engine.socket, timeout)) as connection, open(context, "rb") as file:
+        connection.request("POST", path, file, headers)
+        response = connection.getresponse()
+        if response.status != 200:
+            raise ContentError(response.read().decode(errors="replace").strip())
+        output = ""
+        for line in response:
+            message = json.loads(line) if line.strip() else {}
+            output = (output + message.get("stream", ""))[-2000:]
+            if message.get("error"):
+                raise ContentError(f"{message['error']}\nThe end of the build's output:\n{output}")
+
+
+def save(engine: Engine, name: str, path: str, timeout: int) -> None:
+    with closing(_Connection(engine.socket, timeout)) as connection:
+        connection.request("GET", f"{engine.prefix}{image_path(name)}/get")
+        response = connection.getresponse()
+        if response.status != 200:
+            raise ContentError(f"Cannot save {name}: {response.read().decode(errors='replace').strip()}")
+        with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
+            shutil.copyfileobj(response, file)

@@ -1,0 +1,39 @@
+---
+- name: Install the NFS client
+  sutazai.platform.packages:
+    name: [nfs-common]
+  when: __applications_volume_types | intersect(['nfs', 'nfs4']) | length > 0
+
+- name: Copy the mounted files and the image archives
+  sutazai.platform.application_files: "{{ __applications_files_options }}"
+  register: __applications_files
+
+- name: Select the images on one manager
+  run_once: true # noqa: run-once[task] - all nodes must get the same images
+  block:
+    - name: Build the images that the registry lacks
+      sutazai.platform.application_builds: "{{ __applications_build_options }}"
+      delegate_to: "{{ __applications_manager }}"
+      register: __applications_built
+      when: __applications_services | selectattr('build') | list | length > 0
+
+    - name: Publish the built images
+      ansible.builtin.include_tasks: publish.yml
+      when: __applications_built.uploads | default([]) | length > 0
+
+    - name: Pin the version of each image
+      sutazai.platform.application_images:
+        images: "{{ __applications_files.images + (__applications_published if __uploaded else __applications_built).images | default([]) }}"
+        logins: "{{ __applications_logins }}"
+        timeout_seconds: "{{ applications_image_timeout_seconds }}"
+      delegate_to: "{{ __applications_manager }}"
+      register: __applications_pinned
+      vars:
+        __uploaded: "{{ __applications_built.uploads | default([]) | length > 0 }}"
+
+- name: Pull the missing images
+  sutazai.platform.application_images:
+    images: "{{ __applications_pinned.images }}"
+    logins: "{{ __applications_logins }}"
+    timeout_seconds: "{{ applications_image_timeout_seconds }}"
+  register: __applications_pulled

@@ -1,0 +1,41 @@
+---
+- name: Check the nodes outside this run
+  ansible.builtin.include_tasks: others.yml
+  when: __applications_deploys and __applications_outside | length > 0
+
+- name: Create, update or remove the services of each application
+  sutazai.platform.application_services: >-
+    {{ __applications_plan | selectattr('name', 'eq', item) | first
+       | sutazai.platform.application_deployment(__applications_all_mounts, __applications_all_images, __applications_logins[item])
+       | combine({'wait_seconds': applications_deploy_seconds}) }}
+  loop: "{{ __applications_plan | sort(attribute='state') | map(attribute='name') | list }}" # absent ones first, to free their resources
+  when: __applications_deploys
+
+# Without a manager in the play, no service was changed or removed.
+- name: Delete what the services no longer need
+  when: __applications_managers_in_play | length > 0
+  block:
+    - name: Remove the networks of absent applications
+      ansible.builtin.include_role:
+        name: sutazai.platform.application_network
+        tasks_from: remove
+      when: __applications_absent | length > 0
+
+    - name: Delete the volumes of absent applications
+      sutazai.platform.application_volumes:
+        names: "{{ __applications_absent | selectattr('delete_data') | map(attribute='name') | list }}"
+      when: __applications_absent | selectattr('delete_data') | list | length > 0
+
+    - name: List the files and images that the services and their rollbacks need
+      sutazai.platform.application_usage_info:
+      register: __applications_usage
+      when: __applications_deploys
+
+    - name: Delete the unused files and built images
+      sutazai.platform.application_cleanup:
+        names: "{{ __applications_plan | map(attribute='name') | list }}"
+        keep: >-
+          {{ hostvars[__applications_manager]['__applications_usage'].used + __applications_new_mounts | map(attribute='source') | list
+             + __applications_pulled.images | map(attribute='id') | list }}
+        directory: "{{ applications_directory }}"
+        registry: "{{ applications_registry_name }}"

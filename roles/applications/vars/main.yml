@@ -1,0 +1,51 @@
+---
+__applications_managers_in_play: "{{ applications_managers | select('in', ansible_play_hosts) | list }}"
+__applications_manager: "{{ (__applications_managers_in_play + applications_managers) | first }}"
+__applications_deploys: "{{ inventory_hostname == __applications_manager }}"
+__applications_outside: "{{ applications_nodes | reject('in', ansible_play_hosts) | list }}"
+__applications_all_mounts: "{{ ansible_play_hosts | map('extract', hostvars, ['__applications_files', 'mounts']) | list }}"
+__applications_all_images: "{{ ansible_play_hosts | map('extract', hostvars, ['__applications_pulled', 'images']) | flatten }}"
+__applications_new_mounts: "{{ __applications_files.mounts.values() | map('dict2items') | flatten | map(attribute='value') | flatten }}"
+
+__applications_registry_host: "{{ hostvars[applications_registry_members[0]] if applications_registry_members else {} }}"
+__applications_registry_urls: >-
+  {%- set urls = {} -%}
+  {%- for host in applications_registry_members -%}
+  {%- set address = hostvars[host].registry_address | default(hostvars[host].platform_address) -%}
+  {%- set port = hostvars[host].registry_port | default(5000) -%}
+  {%- set _ = urls.update({host: 'https://' ~ ('[' ~ address ~ ']' if ':' in address else address) ~ ':' ~ port}) -%}
+  {%- endfor -%}
+  {{ urls }}
+__applications_platform_login:
+  registry: "{{ applications_registry_name }}"
+  username: "{{ applications_registry_user }}"
+  password: "{{ applications_registry_password }}"
+__applications_logins: >-
+  {%- set logins = {} -%}
+  {%- for each in __applications_plan -%}
+  {%- set own = each.settings.registry_logins | default([], true) -%}
+  {%- set _ = logins.update({each.name: ([__applications_platform_login] if applications_registry_members else []) + own}) -%}
+  {%- endfor -%}
+  {{ logins }}
+
+__applications_files_options:
+  applications: "{{ __applications_plan }}"
+  directory: "{{ applications_directory }}"
+  protected_directory: "{{ applications_state_directory }}"
+  timeout_seconds: "{{ applications_image_timeout_seconds }}"
+__applications_build_options:
+  applications: "{{ __applications_plan }}"
+  registry: "{{ applications_registry_name }}"
+  registry_urls: "{{ __applications_registry_urls }}"
+  ca_file: "{{ applications_tls_ca_file }}"
+  logins: "{{ __applications_logins }}"
+  network: "{{ applications_build_network }}"
+  protected_directory: "{{ applications_state_directory }}"
+  timeout_seconds: "{{ applications_image_timeout_seconds }}"
+__applications_upload_path: "/var/cache/sutazai-image-{{ item.archive | basename }}.tar"
+
+__applications_services: "{{ __applications_plan | map(attribute='services') | flatten }}"
+__applications_absent: "{{ __applications_plan | selectattr('state', 'eq', 'absent') | list }}"
+__applications_volume_types: >-
+  {{ __applications_services | map(attribute='swarm.mounts', default=[]) | flatten | selectattr('driver_options', 'defined')
+     | map(attribute='driver_options') | select | map(attribute='type', default='') | list }}
