@@ -8,7 +8,9 @@ docker_address_pools:
 docker_metrics_address: ""
 docker_dns_address: >-
   {{ '169.254.53.53' if groups['consul_servers'] | default([]) and hostvars[inventory_hostname].consul_dns_forwarding | default(true) else '' }}
-docker_dns_client_networks: "{{ docker_address_pools | map(attribute='base') | list + ['172.17.0.0/16', '172.18.0.0/16'] }}"
+docker_dns_client_networks: >-
+  {{ docker_address_pools | map(attribute='base') | list + ['172.17.0.0/16', '172.18.0.0/16']
+     + ([platform_applications_subnet | default('172.28.0.0/15')] if applications | default([], true) else []) }}
 docker_no_proxy: "{{ ['.consul', platform_domain | default(''), platform_subnet | default('')] | select | list }}"
 docker_extra_settings: {}
 docker_registries: >-

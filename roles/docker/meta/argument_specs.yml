@@ -48,7 +48,9 @@ argument_specs:
           earlier.
         type: list
         elements: str
-        default: "{{ docker_address_pools | map(attribute='base') | list + ['172.17.0.0/16', '172.18.0.0/16'] }}"
+        default: >-
+          {{ docker_address_pools | map(attribute='base') | list + ['172.17.0.0/16', '172.18.0.0/16']
+             + ([platform_applications_subnet | default('172.28.0.0/15')] if applications | default([], true) else []) }}
       docker_no_proxy:
         description: Domains and networks that the daemon reaches without a proxy. They are appended to any C(NO_PROXY) value that the systemd unit already has.
         type: list
