@@ -48,7 +48,19 @@ options:
     suboptions:
       name: {description: Name of the virtual host., type: str, required: true}
       default_queue_type: {description: "Overrides O(default_queue_type).", type: str, choices: [quorum, classic, stream]}
+      observers:
+        description: Users who get empty permissions, so that they can read the queue statistics. Users that do not exist are skipped.
+        type: list
+        elements: str
+        default: []
       state: {description: V(absent) deletes the virtual host and everything in it., type: str, choices: [present, absent], default: present}
+  ignored_vhosts:
+    description: >-
+      Virtual hosts that are managed elsewhere. Permissions in them are not revoked. RV(objects) omits them, their contents and the users of the
+      same names.
+    type: list
+    elements: str
+    default: []
   users:
     description: Users to manage.
     type: list
@@ -167,9 +179,11 @@ ARGUMENTS = {
         "options": {
             "name": {"type": "str", "required": True},
             "default_queue_type": {"type": "str", "choices": QUEUE_TYPES},
+            "observers": {"type": "list", "elements": "str", "default": []},
             "state": STATE,
         },
     },
+    "ignored_vhosts": {"type": "list", "elements": "str", "default": []},
     "users": {
         "type": "list",
         "elements": "dict",
@@ -275,7 +289,8 @@ def main() -> None:
     except (ApiRefused, ApiUnreachable, CommandFailed) as error:
         module.fail_json(msg=str(error), changes=changes)
     changes += [change.says for change in planned]
-    result: dict[str, Any] = {"changed": bool(changes), "changes": changes, "objects": model.exported(after)}
+    objects = model.exported(model.without_vhosts(after, wanted["ignored_vhosts"]))
+    result: dict[str, Any] = {"changed": bool(changes), "changes": changes, "objects": objects}
     if module._diff and changes:
         result["diff"] = {"prepared": "".join(f"* {change}\n" for change in changes)}
     module.exit_json(**result)

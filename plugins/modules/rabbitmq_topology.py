@@ -169,6 +169,11 @@ options:
     type: list
     elements: str
     default: ["^celery", "pidbox", "^federation"]
+  ignored_vhosts:
+    description: Virtual hosts that are managed elsewhere. RV(topology) and RV(undeclared) omit their exchanges and queues.
+    type: list
+    elements: str
+    default: []
 extends_documentation_fragment: [sutazai.platform.rabbitmq]
 attributes:
   check_mode: {support: full, description: Reports the planned changes.}
@@ -236,6 +241,7 @@ topology:
 """
 
 import time
+from collections.abc import Sequence
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -246,7 +252,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.api impo
     ApiRefused,
     ApiUnreachable,
 )
-from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.objects import Change
+from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.objects import Change, without_vhosts
 from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.online import all_queues
 
 # A quorum queue's leader counts its messages every 5 s, and until a new leader has done so there are none.
@@ -319,6 +325,7 @@ ARGUMENTS = {
     "mirrored": {"type": "bool", "default": False},
     "group_size": {"type": "int", "default": 3},
     "ignore": {"type": "list", "elements": "str", "default": ["^celery", "pidbox", "^federation"]},
+    "ignored_vhosts": {"type": "list", "elements": "str", "default": []},
 }
 
 
@@ -344,14 +351,14 @@ def missing_nodes(api: Api, nodes: list[str]) -> list[str]:
 
 
 def look(
-    api: Api, topology: model.Topology, ignore: list[str], again: bool
+    api: Api, topology: model.Topology, ignore: list[str], again: bool, ignored_vhosts: Sequence[str] = ()
 ) -> tuple[dict[str, list[dict[str, Any]]], model.Plan]:
     """What is there, and what is to be done. What is right only while queues are empty comes from two counts of their messages."""
-    live = read(api, with_consumers=bool(topology.absent_queues))
+    live = without_vhosts(read(api, with_consumers=bool(topology.absent_queues)), ignored_vhosts)
     plan = model.plan(live, topology, ignore)
     if again and plan.after_emptiness and not plan.conflicts:
         time.sleep(COUNTED_SECONDS)
-        return look(api, topology, ignore, again=False)
+        return look(api, topology, ignore, again=False, ignored_vhosts=ignored_vhosts)
     return live, plan
 
 
@@ -376,6 +383,10 @@ def carry_out(api: Api, plan: model.Plan, topology: model.Topology, made: list[s
     return []
 
 
+def exported(live: dict[str, list[dict[str, Any]]], wanted: dict[str, Any]) -> dict[str, Any]:
+    return model.exported(without_vhosts(live, wanted["ignored_vhosts"]), wanted["dead_letters"], wanted["ignore"])
+
+
 def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     wanted = module.params
@@ -384,7 +395,7 @@ def main() -> None:
     try:
         version = model.version_of(api.get("/api/overview?disable_stats=true").get("rabbitmq_version", ""))
         topology = model.declared(wanted, version)
-        live, plan = look(api, topology, wanted["ignore"], again=not module.check_mode)
+        live, plan = look(api, topology, wanted["ignore"], not module.check_mode, wanted["ignored_vhosts"])
         for warning in model.overridden_limits(live, topology):
             module.warn(warning)
         result: dict[str, Any] = {
@@ -395,7 +406,7 @@ def main() -> None:
                 for (_vhost, name), queue in topology.queues.items()
                 if queue.priority is not None
             },
-            "topology": model.exported(live, wanted["dead_letters"], wanted["ignore"]),
+            "topology": exported(live, wanted),
         }
         if plan.conflicts and not module.check_mode:
             module.fail_json(msg="\n".join(plan.conflicts), changes=[], **result)
@@ -414,7 +425,7 @@ def main() -> None:
                 module.fail_json(
                     msg="\n".join(refused), changes=changes, changed=True, **{**result, "conflicts": refused}
                 )
-            result["topology"] = model.exported(read(api), wanted["dead_letters"], wanted["ignore"])
+            result["topology"] = exported(read(api), wanted)
     except (ApiRefused, ApiUnreachable, model.CannotDeclare) as error:
         module.fail_json(msg=str(error), changes=changes, changed=bool(changes))
     changes = [change.says for change in plan.changes]

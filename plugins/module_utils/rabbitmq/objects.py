@@ -6,6 +6,7 @@ from __future__ import annotations
 import base64
 import hashlib
 import os
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -67,6 +68,7 @@ def plan(live: dict[str, list[dict[str, Any]]], wanted: dict[str, Any]) -> list[
     return [
         *plan_vhosts(live["vhosts"], wanted["vhosts"], wanted["default_queue_type"]),
         *plan_users(live, wanted),
+        *plan_observers(live, wanted["vhosts"]),
         *plan_policies(live["policies"], wanted["policies"]),
         *(
             Change(
@@ -146,7 +148,7 @@ def plan_users(live: dict[str, list[dict[str, Any]]], wanted: dict[str, Any]) ->
                     Change(f"set the permissions of {name} in {vhost}", "PUT", path("permissions", vhost, name), body)
                 )
         for owner, vhost in granted:
-            if owner == name and vhost not in mentioned:
+            if owner == name and vhost not in mentioned and vhost not in wanted.get("ignored_vhosts", ()):
                 changes.append(
                     Change(f"revoke the permissions of {name} in {vhost}", "DELETE", path("permissions", vhost, name))
                 )
@@ -154,6 +156,27 @@ def plan_users(live: dict[str, list[dict[str, Any]]], wanted: dict[str, Any]) ->
     return changes + [
         Change(f"remove the user {name}", "DELETE", path("users", name)) for name in gone if name in users
     ]
+
+
+def plan_observers(live: dict[str, list[dict[str, Any]]], vhosts: list[dict[str, Any]]) -> list[Change]:
+    """Empty permissions, which the management API requires before it shows the queues of a virtual host."""
+    users = {user["name"] for user in live["users"]}
+    granted = {(each["user"], each["vhost"]) for each in live["permissions"]}
+    body = {"configure": "^$", "write": "^$", "read": "^$"}
+    return [
+        Change(f"let {name} observe {vhost['name']}", "PUT", path("permissions", vhost["name"], name), body)
+        for vhost in vhosts
+        for name in vhost.get("observers") or ()
+        if vhost["state"] == "present" and name in users and (name, vhost["name"]) not in granted
+    ]
+
+
+def without_vhosts(live: dict[str, list[dict[str, Any]]], names: Sequence[str]) -> dict[str, list[dict[str, Any]]]:
+    """The live objects without these virtual hosts, their contents and the users of the same names."""
+    return {
+        kind: [each for each in objects if each["name" if kind in ("vhosts", "users") else "vhost"] not in names]
+        for kind, objects in live.items()
+    }
 
 
 def _user_change(known: dict[str, Any] | None, wanted: dict[str, Any]) -> Change | None:

@@ -6,6 +6,7 @@
     username: "{{ rabbitmq_admin_user }}"
     password: "{{ rabbitmq_admin_password }}"
     ca_file: "{{ rabbitmq_tls_ca_file }}"
+    ignored_vhosts: "{{ __rabbitmq_application_vhosts }}"
   check_mode: true
   register: __rabbitmq_objects
   run_once: true
@@ -19,6 +20,7 @@
     ca_file: "{{ rabbitmq_tls_ca_file }}"
     dead_letters: "{{ rabbitmq_dead_letters }}"
     ignore: "{{ rabbitmq_topology_ignore }}"
+    ignored_vhosts: "{{ __rabbitmq_application_vhosts }}"
   check_mode: true
   register: __rabbitmq_topology
   run_once: true

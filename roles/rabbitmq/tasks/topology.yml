@@ -20,5 +20,6 @@
     mirrored: "{{ rabbitmq_mirrored_queues }}"
     group_size: "{{ rabbitmq_quorum_group_size }}"
     ignore: "{{ rabbitmq_topology_ignore }}"
+    ignored_vhosts: "{{ __rabbitmq_application_vhosts }}"
   register: __rabbitmq_topology
   run_once: true

@@ -42,6 +42,9 @@ __rabbitmq_client_users: >-
 __rabbitmq_absent_vhosts: >-
   {{ rabbitmq_vhosts | selectattr('state', 'defined') | selectattr('state', 'eq', 'absent') | map(attribute='name') | list }}
 __rabbitmq_present_vhosts: "{{ rabbitmq_vhosts | map(attribute='name') | reject('in', __rabbitmq_absent_vhosts) | list }}"
+# The role application_proxy manages these virtual hosts and their users.
+__rabbitmq_application_vhosts: >-
+  {{ applications | default([], true) | map(attribute='name') | map('regex_replace', '^', 'app-') | reject('in', __rabbitmq_present_vhosts) | list }}
 # Made by sutazai.platform.rabbitmq_topology.
 __rabbitmq_own_policies: [sutazai-quorum-queues, sutazai-classic-queues, sutazai-dead-letters, sutazai-declared-queues]
 __rabbitmq_management_url: "https://{{ rabbitmq_management_address }}:{{ rabbitmq_management_port }}"
