@@ -401,6 +401,10 @@ components:
     roles:
       application_proxy:
         only_if: applications
+        memory_mb: 32
+        ports: [{held_by: [haproxy], ports: [application_proxy_status_port]}]
+        units: [sutazai-guard-applications]
+        drain_steps: {drain: 46}
 
   - name: application_postgresql
     title: Applications' PgBouncer
@@ -434,7 +438,8 @@ components:
         memory_mb: 1024
         cpus: 0.5
         ports:
-          - {held_by: [haproxy], ports: [ollama_port], purpose: models, sources: [ollama_client_groups, monitoring], tls: true, auth: host certificate}
+          - {held_by: [haproxy], ports: [ollama_port],
+             purpose: models, sources: [ollama_client_groups, application_hosts, monitoring], tls: true, auth: host certificate}
         units: [ollama, sutazai-guard-ollama]
         metrics: [ollama]
 

@@ -1,6 +1,7 @@
 ---
 guard_users: []
 guard_settings: ""
+guard_settings_secret: false
 guard_address: "{{ platform_address }}"
 guard_connections_maximum: 2000
 guard_answer_seconds: 60

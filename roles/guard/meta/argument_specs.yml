@@ -24,6 +24,10 @@ argument_specs:
             description: Path prefix that the rule matches.
             type: str
             required: true
+          exact:
+            description: Whether the rule matches only the path itself.
+            type: bool
+            default: false
           port:
             description: Port of the backend server on C(127.0.0.1).
             type: int
@@ -66,6 +70,10 @@ argument_specs:
         description: Complete HAProxy configuration, for cases that O(main:guard_rules) cannot express. If set, the rules are ignored.
         type: str
         default: ""
+      guard_settings_secret:
+        description: Whether O(main:guard_settings) contains secrets. If so, the configuration appears in no output or diff.
+        type: bool
+        default: false
       guard_address:
         description: Address on which the proxy listens for TLS connections.
         type: str

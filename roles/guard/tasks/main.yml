@@ -37,6 +37,7 @@
 - name: Write the configuration and systemd unit of the authenticating proxy
   sutazai.platform.files:
     files: "{{ __guard_files }}"
+  no_log: "{{ guard_settings_secret }}"
 
 - name: Start the authenticating proxy
   sutazai.platform.clustered_service:

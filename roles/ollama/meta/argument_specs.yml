@@ -85,7 +85,7 @@ argument_specs:
         type: int
         default: 11435
       ollama_client_groups:
-        description: Inventory groups whose hosts may connect to Ollama. Other hosts get HTTP 403.
+        description: Inventory groups whose hosts may connect to Ollama. With C(applications), all Swarm hosts may too. Other hosts get HTTP 403.
         type: list
         elements: str
         default: [agents]

@@ -11,15 +11,24 @@ __ollama_files_directory: "{{ ollama_data_directory }}/files"
 # One token of the first model.
 __ollama_question: {model: "{{ ollama_models[0].name }}", prompt: "1", stream: false, options: {num_predict: 1}}
 # What needs a model, and what tells which there are. Other calls change models, which only this role does.
-__ollama_rules:
-  - {path: /api/generate, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ ollama_client_groups }}", queued: true}
-  - {path: /api/chat, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ ollama_client_groups }}", queued: true}
-  - {path: /api/embed, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ ollama_client_groups }}", queued: true}
-  - {path: /v1/chat/completions, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ ollama_client_groups }}", queued: true}
-  - {path: /v1/embeddings, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ ollama_client_groups }}", queued: true}
-  - {path: /api/version, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ ollama_client_groups }}"}
-  - {path: /api/tags, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ ollama_client_groups }}"}
-  - {path: /api/ps, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ ollama_client_groups }}"}
+__ollama_platform_rules:
+  - {path: /api/generate, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}", queued: true}
+  - {path: /api/chat, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}", queued: true}
+  - {path: /api/embed, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}", queued: true}
+  - {path: /v1/chat/completions, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}", queued: true}
+  - {path: /v1/embeddings, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}", queued: true}
+  - {path: /api/version, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}"}
+  - {path: /api/tags, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}"}
+  - {path: /api/ps, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}"}
+# Ordinary clients also use these paths. They connect through the store proxy of any Swarm host.
+__ollama_application_rules:
+  - {path: /v1/completions, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}", queued: true}
+  - {path: /v1/models, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}"}
+  - {path: /api/show, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}"}
+  - {path: /, exact: true, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}"}
+__ollama_serves_applications: "{{ applications | default([], true) | length > 0 }}"
+__ollama_client_groups: "{{ (ollama_client_groups + ['swarm_managers', 'agents']) | unique if __ollama_serves_applications else ollama_client_groups }}"
+__ollama_rules: "{{ __ollama_platform_rules + (__ollama_application_rules if __ollama_serves_applications else []) }}"
 # Each file of each model: one in the format GGUF, or several as model hubs have them, which on a mirror begin with the model's name.
 __ollama_files: >-
   {%- set found = [] -%}

@@ -1,0 +1,43 @@
+---
+__application_proxy_script_file: /etc/sutazai/guard/applications.lua
+__application_proxy_script: "{{ lookup('ansible.builtin.file', 'applications.lua') }}\n"
+# PostgreSQL has its own proxy, in the role application_postgresql.
+__application_proxy_stores: "{{ __application_proxy_plan | map(attribute='stores') | map('list') | flatten | unique | reject('eq', 'postgresql') | list }}"
+__application_proxy_backends: >-
+  {{ __application_proxy_plan | selectattr('stores.redis', 'defined') | map(attribute='name') | map('regex_replace', '^', 'redis-') | list
+     + __application_proxy_stores | reject('eq', 'redis') | list }}
+__application_proxy_listeners: "{{ lookup('sutazai.platform.template', 'stores.cfg.j2') }}"
+# Identifies the configuration that the running process has loaded. It also makes a change of the script reload the proxy.
+__application_proxy_digest: "{{ (__application_proxy_listeners ~ __application_proxy_script) | hash('sha256') }}"
+__application_proxy_settings: |
+  {{ __application_proxy_listeners }}
+  frontend status
+      mode http
+      bind 127.0.0.1:{{ application_proxy_status_port | int }}
+      http-request set-var(txn.configuration) str({{ __application_proxy_digest }})
+      http-request set-var(txn.backends) str(:{{ __application_proxy_backends | join(':') }})
+      http-request use-service lua.status
+__application_proxy_problems: >-
+  {%- set found = [] -%}
+  {%- for store in __application_proxy_stores if not application_proxy_servers.get(store) -%}
+  {%- set _ = found.append('An application uses ' ~ store ~ ', but the group ' ~ ('application_redis' if store == 'redis' else store)
+                           ~ ' has no hosts. Add hosts to the group, or set the service to none in the stores of the application.') -%}
+  {%- endfor -%}
+  {%- if 'qdrant' in __application_proxy_stores and not application_proxy_qdrant_password -%}
+  {%- set _ = found.append('An application uses qdrant, but application_proxy_qdrant_password is empty. Set qdrant_password.') -%}
+  {%- endif -%}
+  {{ found }}
+__application_proxy_rabbitmq_objects: >-
+  {%- set found = {'vhosts': [], 'users': []} -%}
+  {%- for application in __application_proxy_plan -%}
+  {%- if 'rabbitmq' in application.stores -%}
+  {%- set store = application.stores.rabbitmq -%}
+  {%- set _ = found.vhosts.append({'name': store.vhost, 'observers': application_proxy_rabbitmq_observers,
+                                   'default_queue_type': application_proxy_rabbitmq_queue_types.get(application.name, 'quorum')}) -%}
+  {%- set _ = found.users.append({'name': store.user, 'password': store.password, 'permissions': [{'vhost': store.vhost}]}) -%}
+  {%- elif application.state == 'absent' and application.delete_data -%}
+  {%- set _ = found.vhosts.append({'name': 'app-' ~ application.name, 'state': 'absent'}) -%}
+  {%- set _ = found.users.append({'name': 'app-' ~ application.name, 'state': 'absent'}) -%}
+  {%- endif -%}
+  {%- endfor -%}
+  {{ found }}
