@@ -158,6 +158,6 @@ core.register_filter("amqp_login", Amqp, function(class, arguments)
         local name, value = argument:match("^([%w_]+)=(.*)$")
         settings[name] = decode(value)
     end
-    -- Each listener needs its own class, because the settings differ.
-    return {id = class.id, flags = class.flags, new = class.new, settings = settings}
+    class.settings = settings -- HAProxy copies the class for each listener
+    return class
 end)
