@@ -73,7 +73,9 @@ options:
     elements: str
     default: []
   environment:
-    description: Environment variables. Do not put secrets here, because every user with access to Docker can read them.
+    description:
+      - Environment variables. Do not put secrets here, because every user with access to Docker can read them.
+      - Booleans become V(true) and V(false). A variable whose value is null is omitted.
     type: dict
     default: {}
   user:
@@ -161,6 +163,13 @@ options:
         description: Start period during which failed checks are not counted, in seconds.
         type: float
         default: 0
+      start_interval_seconds:
+        description: >-
+          Interval between checks during the start period, in seconds. V(0) uses Docker's default. The module omits the
+          setting while a node runs a Docker version before 25.
+        type: float
+        default: 0
+        version_added: "0.2.0"
   constraints:
     description: Placement constraints.
     type: list
@@ -320,6 +329,157 @@ options:
     elements: dict
     default: []
     suboptions: *file
+  mode:
+    description:
+      - V(replicated) runs O(replicas) tasks, and V(global) runs one task on each eligible node.
+      - V(job) runs one task to completion, once for each specification. A failed job runs again on the next call. A job
+        ignores O(replicas), O(restart_policy), O(update) and O(rollback).
+      - Swarm cannot change the mode of a service, so the module removes the service and creates it again.
+    type: str
+    choices: [replicated, global, job]
+    default: replicated
+    version_added: "0.2.0"
+  networks:
+    description: Swarm networks to attach the containers to.
+    type: list
+    elements: dict
+    default: []
+    version_added: "0.2.0"
+    suboptions:
+      name:
+        description: Name of an existing network.
+        type: str
+        required: true
+      aliases:
+        description: Additional DNS names of the service in this network.
+        type: list
+        elements: str
+        default: []
+  mounts:
+    description: File systems to mount in the containers.
+    type: list
+    elements: dict
+    default: []
+    version_added: "0.2.0"
+    suboptions:
+      type:
+        description: Type of the mount.
+        type: str
+        choices: [bind, volume, tmpfs]
+        default: bind
+      source:
+        description: Path on the node, or name of the volume. Empty for a tmpfs or an anonymous volume.
+        type: str
+        default: ""
+      target:
+        description: Path in the container.
+        type: str
+        required: true
+      read_only:
+        description: Whether the mount is read-only.
+        type: bool
+        default: false
+      driver:
+        description: Driver with which a node creates a missing volume. If empty, the driver is V(local).
+        type: str
+        default: ""
+      driver_options:
+        description: Options of the volume driver.
+        type: dict
+        default: {}
+      labels:
+        description: Labels with which a node creates a missing volume.
+        type: dict
+        default: {}
+      size_bytes:
+        description: Size of a tmpfs, in bytes. V(0) uses the kernel's default.
+        type: int
+        default: 0
+  working_directory:
+    description: Overrides the image's C(WORKDIR).
+    type: str
+    default: ""
+    version_added: "0.2.0"
+  hostname:
+    description: Host name of the containers.
+    type: str
+    default: ""
+    version_added: "0.2.0"
+  add_capabilities:
+    description: Linux capabilities to add.
+    type: list
+    elements: str
+    default: []
+    version_added: "0.2.0"
+  groups:
+    description: Additional groups of the containers' user.
+    type: list
+    elements: str
+    default: []
+    version_added: "0.2.0"
+  sysctls:
+    description: Namespaced kernel parameters of the containers.
+    type: dict
+    default: {}
+    version_added: "0.2.0"
+  ulimits:
+    description: Resource limits of the containers' processes.
+    type: list
+    elements: dict
+    default: []
+    version_added: "0.2.0"
+    suboptions:
+      name:
+        description: Name of the limit, such as V(nofile).
+        type: str
+        required: true
+      soft:
+        description: Soft limit.
+        type: int
+        required: true
+      hard:
+        description: Hard limit.
+        type: int
+        required: true
+  stop_signal:
+    description: Overrides the image's C(STOPSIGNAL).
+    type: str
+    default: ""
+    version_added: "0.2.0"
+  tty:
+    description: Whether to allocate a terminal.
+    type: bool
+    default: false
+    version_added: "0.2.0"
+  open_stdin:
+    description: Whether to keep standard input open.
+    type: bool
+    default: false
+    version_added: "0.2.0"
+  dns_search:
+    description: DNS search domains of the containers.
+    type: list
+    elements: str
+    default: []
+    version_added: "0.2.0"
+  generic_resources:
+    description: Number of units that each task reserves, by the name of a generic node resource such as C(GPU).
+    type: dict
+    default: {}
+    version_added: "0.2.0"
+  spread_over:
+    description: Node labels over whose values Swarm spreads the tasks, such as V(node.labels.zone).
+    type: list
+    elements: str
+    default: []
+    version_added: "0.2.0"
+  unconfined:
+    description: >-
+      Whether to turn off seccomp and AppArmor. While a node runs a Docker version before 25, the module omits the
+      setting and warns.
+    type: bool
+    default: false
+    version_added: "0.2.0"
   wait_seconds:
     description: Time to wait until all tasks run with the new specification, in seconds.
     type: int
@@ -388,8 +548,6 @@ removed:
   elements: str
 """
 
-import base64
-import json
 import time
 from typing import Any
 
@@ -401,303 +559,77 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine impo
     EngineRefused,
     EngineUnreachable,
     find_service,
-    has_ipvs,
     no_swarm_yet,
     tasks_of,
 )
-from ansible_collections.sutazai.platform.plugins.module_utils.swarm.image import login
-
-RESOURCES = {"cpus": {"type": "float", "default": 0}, "memory_bytes": {"type": "int", "default": 0}}
-POLICY = {
-    "parallelism": {"type": "int", "default": 1},
-    "delay_seconds": {"type": "float", "default": 0},
-    "failure_action": {"type": "str", "choices": ["pause", "continue", "rollback"], "default": "pause"},
-    "monitor_seconds": {"type": "float", "default": 5},
-    "max_failure_ratio": {"type": "float", "default": 0},
-    "order": {"type": "str", "choices": ["start-first", "stop-first"], "default": "stop-first"},
-}
-RESTART = {
-    "condition": {"type": "str", "choices": ["none", "on-failure", "any"], "default": "any"},
-    "delay_seconds": {"type": "float", "default": 5},
-    "max_attempts": {"type": "int", "default": 0},
-    "window_seconds": {"type": "float", "default": 0},
-}
-HEALTHCHECK = {
-    "test": {"type": "list", "elements": "str", "default": []},
-    "interval_seconds": {"type": "float", "default": 30},
-    "timeout_seconds": {"type": "float", "default": 30},
-    "retries": {"type": "int", "default": 3},
-    "start_period_seconds": {"type": "float", "default": 0},
-}
-PORT = {
-    "target": {"type": "int", "required": True},
-    "published": {"type": "int", "default": 0},
-    "protocol": {"type": "str", "choices": ["tcp", "udp", "sctp"], "default": "tcp"},
-    "mode": {"type": "str", "choices": ["host", "ingress"], "default": "host"},
-}
-
-
-def file_options(secret: bool) -> dict[str, Any]:
-    return {
-        "name": {"type": "str", "required": True},
-        "content": {"type": "str", "default": "", "no_log": secret},
-        "path": {"type": "path"},
-        "target": {"type": "str", "required": True},
-        "uid": {"type": "int", "default": 0},
-        "gid": {"type": "int", "default": 0},
-        "mode": {"type": "str", "default": "0444"},
-    }
-
-
-def _dict(options: dict[str, Any]) -> dict[str, Any]:
-    return {"type": "dict", "default": {}, "options": options, "apply_defaults": True}
-
-
-def _list(elements: str = "str", **more: Any) -> dict[str, Any]:
-    return {"type": "list", "elements": elements, "default": [], **more}
-
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.managed import Cluster, Service, ServiceError
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.options import SERVICE_ARGUMENTS
 
 ARGUMENTS = {
     **CONNECTION_ARGUMENTS,
-    "name": {"type": "str", "required": True},
+    **SERVICE_ARGUMENTS,
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
-    "image": {"type": "str"},
-    "registry_username": {"type": "str", "default": ""},
-    "registry_password": {"type": "str", "default": "", "no_log": True},
-    "replicas": {"type": "int", "default": 1},
-    "initial_replicas": {"type": "int", "default": 1},
-    "labels": {"type": "dict", "default": {}},
-    "container_labels": {"type": "dict", "default": {}},
-    "command": _list(),
-    "args": _list(),
-    "environment": {"type": "dict", "default": {}},
-    "user": {"type": "str", "default": ""},
-    "read_only": {"type": "bool", "default": False},
-    "drop_capabilities": _list(),
-    "no_new_privileges": {"type": "bool", "default": False},
-    "process_limit": {"type": "int", "default": 0},
-    "log_driver": {"type": "str", "default": ""},
-    "log_options": {"type": "dict", "default": {}},
-    "init": {"type": "bool", "default": False},
-    "tmpfs": _list(),
-    "extra_hosts": _list(),
-    "dns_servers": _list(),
-    "stop_grace_seconds": {"type": "float", "default": 10},
-    "healthcheck": _dict(HEALTHCHECK),
-    "constraints": _list(),
-    "max_replicas_per_node": {"type": "int", "default": 0},
-    "limits": _dict(RESOURCES),
-    "reservations": _dict(RESOURCES),
-    "restart_policy": _dict(RESTART),
-    "update": _dict(POLICY),
-    "rollback": _dict(POLICY),
-    "endpoint_mode": {"type": "str", "choices": ["vip", "dnsrr"], "default": "dnsrr"},
-    "ports": _list("dict", options=PORT),
-    "secrets": _list("dict", options=file_options(True), no_log=False),
-    "configs": _list("dict", options=file_options(False)),
     "wait_seconds": {"type": "int", "default": 600},
-    "give_up_after": {"type": "int", "default": 0},
     "report_problems": {"type": "bool", "default": False},
 }
-KINDS = ("secrets", "configs")
-# Longer than the engine needs to make tasks after a change, also beside other work.
-STUCK_SECONDS = 20
 
 
-class CannotBe(Exception):
-    """The service can't be what is asked for. The message is for people."""
+def deploy(module: RedactingModule, cluster: Cluster, result: dict[str, Any]) -> None:
+    engine, name, seconds = cluster.engine, module.params["name"], module.params["wait_seconds"]
+    present = find_service(engine, name)
+    service = Service(cluster, module.params, module.warn)
+    change = service.compare(present)
+    result.update(
+        created=present is None,
+        differences=change.paths,
+        changed=change.needed,
+        replicas=model.replicas_of(change.wanted),
+        diff=change.diff(),
+    )
+    if module.check_mode:
+        return
+    current = service.write(change, seconds) if present is None or change.needed else present
+    result["id"] = current["ID"]
+    deadline = time.monotonic() + seconds
+    while True:
+        current, tasks = engine.get(f"/services/{current['ID']}"), tasks_of(engine, current["ID"])
+        state = service.check(current, tasks)
+        result.update(running=service.progress.running, changed=service.changed)
+        if state == "done":
+            break
+        if state != "waiting" or time.monotonic() >= deadline:
+            raise ServiceError(service.problem(seconds))
+        time.sleep(1)
+    result["removed"] = cluster.remove_files({name: current})
+    result["changed"] = result["changed"] or bool(result["removed"])
 
 
-def content_of(each: dict[str, Any]) -> bytes:
-    if bool(each["content"]) == bool(each["path"]):
-        raise CannotBe(f"{each['name']}: set exactly one of content and path to a non-empty value.")
-    if each["content"]:
-        return str(each["content"]).encode()
-    try:
-        with open(each["path"], "rb") as file:
-            return file.read()
-    except OSError as error:
-        raise CannotBe(f"{each['name']}: cannot read {each['path']} on this host: {error.strerror}") from error
-
-
-class Service:
-    def __init__(self, module: RedactingModule) -> None:
-        self.module, self.given = module, module.params
-        # API versions before 1.44 drop NoNewPrivileges without an error.
-        self.engine = Engine(self.given["socket"], newest=self.given["no_new_privileges"])
-        self.result: dict[str, Any] = {
-            "changed": False,
-            "created": False,
-            "differences": [],
-            "removed": [],
-            "problems": [],
-        }
-        for name in ("labels", "container_labels", "environment", "log_options"):
-            self.given[name] = {key: str(value) for key, value in self.given[name].items()}
-        image, user, password = (self.given[name] for name in ("image", "registry_username", "registry_password"))
-        self.login = login(image or "", user, password)
-
-    def find(self) -> dict[str, Any] | None:
-        return find_service(self.engine, self.given["name"])
-
-    def have(self) -> None:
-        given, present = self.given, self.find()
-        if (needing := model.needing_ipvs(given)) and not has_ipvs():
-            raise CannotBe(
-                f"{given['name']}: this host's kernel has no IPVS, which is required by "
-                f"{' and '.join(needing)}. Set endpoint_mode to dnsrr and each port's mode to host, or install "
-                "a kernel with the ip_vs module on all nodes."
-            )
-        if given["no_new_privileges"] and (old := model.without_no_new_privileges(self.engine.get("/nodes"))):
-            given["no_new_privileges"] = False
-            self.module.warn(
-                f"Swarm cannot set no-new-privileges for {given['name']}, because Docker is older than version 25 on "
-                f"{', '.join(old)}. Upgrade these hosts, or set no-new-privileges in their daemon.json."
-            )
-        salt = self.engine.get("/swarm")["ID"]
-        contents: dict[str, tuple[str, bytes]] = {}
-        names: dict[str, str] = {}
-        for kind in KINDS:
-            for each in given[kind]:
-                content = content_of(each)
-                whole = model.file_name(given["name"], each["name"], content, salt if kind == "secrets" else "")
-                names[each["name"]], contents[whole] = whole, (kind, content)
-        if self.login:
-            # The engine tells nobody whether it has another one.
-            kept = model.digest(json.dumps(self.login).encode(), f"{given['name']}-login", salt)
-            given["labels"] = {**given["labels"], model.LOGIN: kept}
-        replicas = model.wanted_replicas(given["replicas"], given["initial_replicas"], present and present["Spec"])
-        wanted = model.specification(given, replicas, names, {})
-        before = present["Spec"] if present else {}
-        paused = bool(present) and ((present or {}).get("UpdateStatus") or {}).get("State") == "paused"
-        # What was paused goes on when it is written again.
-        paths = (model.changes(wanted, before) or (["UpdateStatus"] if paused else [])) if present else []
-        self.result.update(
-            created=present is None,
-            differences=paths,
-            changed=present is None or bool(paths),
-            replicas=replicas,
-            diff={
-                "before": model.excerpt(before, paths) if present else {},
-                "after": model.excerpt(wanted, paths) if present else wanted,
-            },
-        )
-        if self.module.check_mode:
-            return
-        if present is not None and not paths:
-            made = present
-        else:
-            ids = self._have_files(contents)
-            made = self._write(model.specification(given, replicas, names, ids), present)
-        self.result["id"] = made["ID"]
-        self._wait(made, updated=self.result["changed"])
-        self._remove_files(self.find())
-
-    def _write(self, spec: dict[str, Any], present: dict[str, Any] | None) -> dict[str, Any]:
-        if present is None:
-            self.engine.request("POST", "/services/create", spec, headers=self.login)
-        else:
-            # Somebody may have had all tasks started anew; a lower number would do it again.
-            spec["TaskTemplate"]["ForceUpdate"] = present["Spec"]["TaskTemplate"].get("ForceUpdate", 0)
-            # The engine refuses a version that somebody else has replaced meanwhile: nothing is overwritten unseen.
-            path = f"/services/{present['ID']}/update?version={present['Version']['Index']}"
-            self.engine.request("POST", path, spec, headers=self.login)
-        found = self.find()
-        if found is None:
-            raise CannotBe(f"{self.given['name']} was removed by another client during the update.")
-        return found
-
-    def _wait(self, made: dict[str, Any], updated: bool) -> None:
-        deadline = time.monotonic() + self.given["wait_seconds"]
-        template = made["Spec"]["TaskTemplate"]
-        moving = time.monotonic()
-        earlier = model.failed(tasks_of(self.engine, made["ID"])) if self.given["give_up_after"] else set()
-        while True:
-            service = self.engine.get(f"/services/{made['ID']}")
-            tasks = tasks_of(self.engine, made["ID"])
-            hopeless = model.hopeless(service, tasks, earlier, self.given["give_up_after"])
-            now = model.progress(service, tasks, updated)
-            self.result["running"] = now.running
-            if now.state == "done":
-                return
-            if now.state != "stuck":
-                moving = time.monotonic()
-            if now.state == "failed" or hopeless or time.monotonic() >= min(deadline, moving + STUCK_SECONDS):
-                break
-            time.sleep(1)
-        mine = [task for task in tasks if model.same_template(task.get("Spec") or {}, template)]
-        hostnames = {node["ID"]: node["Description"]["Hostname"] for node in self.engine.get("/nodes")}
-        said = model.complaints(mine, hostnames)
-        if now.state == "failed":
-            what = f"The update of {self.given['name']} failed and {model.outcome(service)}: {now.message}"
-        elif now.state == "stuck":
-            what = (
-                f"Only {now.running} of {now.wanted} tasks of {self.given['name']} are running and up to date. "
-                "Swarm starts no more tasks, because the failed tasks reached max_attempts of restart_policy"
-            )
-        elif hopeless:
-            what = (
-                f"Only {now.running} of {now.wanted} tasks of {self.given['name']} are running and up to date. "
-                f"One replica has failed {self.given['give_up_after']} times, and Swarm keeps restarting it"
-            )
-        else:
-            what = (
-                f"Only {now.running} of {now.wanted} tasks of {self.given['name']} are running and up to date "
-                f"after {self.given['wait_seconds']} s" + (f" ({now.message})" if now.message else "")
-            )
-        raise CannotBe(
-            "\n".join([f"{what}.", *said, f"Run `docker service ps --no-trunc {self.given['name']}` for details."])
-        )
-
-    def _have_files(self, contents: dict[str, tuple[str, bytes]]) -> dict[str, str]:
-        """The engine's ids by name; what isn't there is made."""
-        ids = {}
-        there = {each["Spec"]["Name"]: each["ID"] for kind in KINDS for each in self.engine.get(f"/{kind}") or []}
-        for name, (kind, content) in contents.items():
-            if name not in there:
-                spec = {
-                    "Name": name,
-                    "Labels": {model.OWNER: self.given["name"]},
-                    "Data": base64.b64encode(content).decode(),
-                }
-                there[name] = self.engine.request("POST", f"/{kind}/create", spec)["ID"]
-            ids[name] = there[name]
-        return ids
-
-    def _remove_files(self, service: dict[str, Any] | None) -> None:
-        """What a rollback would need stays too."""
-        specs = [service.get("Spec"), service.get("PreviousSpec")] if service else []
-        for kind in KINDS:
-            there = self.engine.get(f"/{kind}") or []
-            for key in model.unused(there, self.given["name"], specs):
-                self.engine.request("DELETE", f"/{kind}/{key}")
-                self.result["removed"] += [each["Spec"]["Name"] for each in there if each["ID"] == key]
-                self.result["changed"] = True
-
-    def have_not(self) -> None:
-        present = self.find()
-        self.result["changed"] = present is not None
-        if present is None or self.module.check_mode:
-            return
-        self.engine.request("DELETE", f"/services/{present['ID']}")
-        self._remove_files(None)
+def remove(module: RedactingModule, cluster: Cluster, result: dict[str, Any]) -> None:
+    present = find_service(cluster.engine, module.params["name"])
+    result["changed"] = present is not None
+    if present is not None and not module.check_mode:
+        cluster.engine.request("DELETE", f"/services/{present['ID']}")
+        result["removed"] = cluster.remove_files({module.params["name"]: None})
 
 
 def main() -> None:
     module = RedactingModule(
         argument_spec=ARGUMENTS, supports_check_mode=True, required_if=[("state", "present", ("image",))]
     )
-    service = Service(module)
-    if module.check_mode and no_swarm_yet(service.engine):
-        made = module.params["state"] == "present"
-        module.exit_json(**{**service.result, "changed": made, "created": made})
+    given, present = module.params, module.params["state"] == "present"
+    # API versions before 1.44 drop these settings without an error.
+    newest = given["no_new_privileges"] or given["unconfined"] or given["healthcheck"]["start_interval_seconds"]
+    cluster = Cluster(Engine(given["socket"], newest=bool(newest)))
+    result: dict[str, Any] = {"changed": False, "created": False, "differences": [], "removed": [], "problems": []}
+    if module.check_mode and no_swarm_yet(cluster.engine):
+        module.exit_json(**{**result, "changed": present, "created": present})
     try:
-        service.have() if module.params["state"] == "present" else service.have_not()
-    except (CannotBe, EngineRefused, EngineUnreachable) as failure:
-        if not module.params["report_problems"]:
-            module.fail_json(msg=str(failure), **service.result)
-        service.result["problems"] = str(failure).splitlines()
-    module.exit_json(**service.result)
+        (deploy if present else remove)(module, cluster, result)
+    except (ServiceError, EngineRefused, EngineUnreachable) as failure:
+        if not given["report_problems"]:
+            module.fail_json(msg=str(failure), **result)
+        result["problems"] = str(failure).splitlines()
+    module.exit_json(**result)
 
 
 if __name__ == "__main__":

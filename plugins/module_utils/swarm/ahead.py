@@ -36,7 +36,8 @@ def to_move(engine: Engine, nodes: Iterable[str]) -> dict[str, int]:
     found: dict[str, int] = {}
     for service in engine.get("/services"):
         here = sum(1 for task in tasks if task["ServiceID"] == service["ID"] and task["NodeID"] in leaving)
-        if here and "Replicated" in (service["Spec"].get("Mode") or {}):
+        singleton = (service["Spec"].get("Labels") or {}).get(service_model.SINGLETON) == "true"
+        if here and not singleton and "Replicated" in (service["Spec"].get("Mode") or {}):
             found[service["ID"]] = here
     return found
 

@@ -6,6 +6,8 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Any
 
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm import pins
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.service import is_job
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.state import Node, quorum_problems
 
 FINISHED = frozenset({"complete", "shutdown", "failed", "rejected", "orphaned", "remove"})
@@ -41,6 +43,14 @@ def removal_problems(nodes: list[Node], leaving: list[Node]) -> list[str]:
         ]
     if not any(node.state == "ready" and node.availability == "active" for node in staying):
         return ["Removing these hosts would leave no node that can run containers. Start or add a node first."]
+    if held := [
+        f"{node.hostname} holds the data of an application's volume. Move the volume or give it up, as "
+        f"docs/application-operations.md describes, and then run `docker node update --label-rm {label} {node.id}`."
+        for node in leaving
+        for label in sorted(node.labels)
+        if node.state == "ready" and label.startswith(pins.PREFIX)
+    ]:
+        return held
     present = list(nodes)
     for node in leaving:
         if problems := quorum_problems(present, node):
@@ -77,6 +87,8 @@ def unsettled(
         if task.get("NodeID") in alive and _unfinished(task)
     }
     for service in services:
+        if is_job(service["Spec"]) or pins.labels_of(service["Spec"]):
+            continue  # a job has no replicas, and a pinned service waits for its node
         status = service.get("ServiceStatus") or {}
         running, desired = status.get("RunningTasks", 0), status.get("DesiredTasks", 0)
         excused = 0 if whole or not running else sum(_unplaced(task, service["ID"]) for task in tasks)

@@ -6,6 +6,7 @@ What is compared is what is set here. The engine adds fields of its own to what 
 
 from __future__ import annotations
 
+import functools
 import hashlib
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
@@ -19,6 +20,12 @@ SECOND = 1_000_000_000
 OWNER = "sutazai.owner"
 #: Says with which login nodes get a service's image.
 LOGIN = "sutazai.registry-login"
+#: Marks a service that must never run twice.
+SINGLETON = "sutazai.singleton"
+#: Records the result of a job: completed or failed.
+JOB_RESULT = "sutazai.job"
+#: Docker's limit for the names of secrets and configs.
+FILE_NAME_LENGTH = 64
 KEEP = -1
 NO_NEW_PRIVILEGES_SINCE = 25
 #: Times and sizes that Swarm takes for "not set".
@@ -30,6 +37,7 @@ FAILED = frozenset({"paused", "rollback_paused", "rollback_completed"})
 COMING = frozenset({"running", "ready"})
 
 
+@functools.cache
 def digest(content: bytes, name: str, salt: str = "") -> str:
     """Part of the names of secrets and configs, so that another content is another one, which services are updated to.
 
@@ -40,8 +48,21 @@ def digest(content: bytes, name: str, salt: str = "") -> str:
     return hashlib.scrypt(content, salt=f"{salt}/{name}".encode(), n=2**14, r=8, p=1, dklen=6).hex()
 
 
-def file_name(service: str, name: str, content: bytes, salt: str = "") -> str:
-    return f"{service}-{name}-{digest(content, f'{service}-{name}', salt)}"
+def file_name(service: str, name: str, content: bytes, salt: str = "", scope: str = "") -> str:
+    """Services with the same `scope` share the slow hash of a secret that they all use."""
+    start, end = f"{service}-{name}", f"-{digest(content, f'{scope or service}-{name}', salt)}"
+    if len(start + end) > FILE_NAME_LENGTH:
+        end = f"-{digest(start.encode(), '')}{end}"
+    return start[: FILE_NAME_LENGTH - len(end)] + end
+
+
+def strings(values: Mapping[str, Any]) -> dict[str, str]:
+    """Spells booleans as YAML does, and omits null values."""
+    return {
+        key: str(value).lower() if isinstance(value, bool) else str(value)
+        for key, value in values.items()
+        if value is not None
+    }
 
 
 def policy(given: Mapping[str, Any]) -> dict[str, Any]:
@@ -79,6 +100,52 @@ def _healthcheck(given: Mapping[str, Any]) -> dict[str, Any] | None:
         "Timeout": int(given["timeout_seconds"] * SECOND),
         "Retries": given["retries"],
         "StartPeriod": int(given["start_period_seconds"] * SECOND),
+        "StartInterval": int(given["start_interval_seconds"] * SECOND),
+    }
+
+
+def _mount(given: Mapping[str, Any]) -> dict[str, Any]:
+    driver = None
+    if given["driver"] or given["driver_options"]:
+        driver = {"Name": given["driver"] or "local", "Options": strings(given["driver_options"])}
+    volume = {"Labels": strings(given["labels"]), "DriverConfig": driver}
+    return {
+        "Type": given["type"],
+        "Source": given["source"],
+        "Target": given["target"],
+        "ReadOnly": given["read_only"],
+        "VolumeOptions": volume if given["type"] == "volume" and any(volume.values()) else None,
+        "TmpfsOptions": {"SizeBytes": given["size_bytes"]} if given["size_bytes"] else None,
+    }
+
+
+def _privileges(given: Mapping[str, Any]) -> dict[str, Any] | None:
+    privileges: dict[str, Any] = {"NoNewPrivileges": True} if given["no_new_privileges"] else {}
+    if given["unconfined"]:
+        privileges.update(Seccomp={"Mode": "unconfined"}, AppArmor={"Mode": "disabled"})
+    return privileges or None
+
+
+def _mode(mode: str, replicas: int) -> dict[str, Any]:
+    if mode == "job":
+        return {"ReplicatedJob": {"MaxConcurrent": 1, "TotalCompletions": 1}}
+    return {"Global": {}} if mode == "global" else {"Replicated": {"Replicas": replicas}}
+
+
+def is_job(spec: Mapping[str, Any]) -> bool:
+    return "ReplicatedJob" in (spec.get("Mode") or {})
+
+
+def job_result(spec: Mapping[str, Any]) -> str:
+    return str((spec.get("Labels") or {}).get(JOB_RESULT, ""))
+
+
+def with_job_result(spec: Mapping[str, Any], result: str) -> dict[str, Any]:
+    """A job that needs no more tasks. Otherwise a new Swarm leader would run it again if its task has failed or is gone."""
+    return {
+        **spec,
+        "Labels": {**(spec.get("Labels") or {}), JOB_RESULT: result},
+        "Mode": {"ReplicatedJob": {"MaxConcurrent": 1, "TotalCompletions": 0}},
     }
 
 
@@ -100,7 +167,11 @@ def specification(
     given: Mapping[str, Any], replicas: int, names: Mapping[str, str], ids: Mapping[str, str]
 ) -> dict[str, Any]:
     """What the engine is told. `names` has the whole names of secrets and configs, `ids` the engine's for these."""
-    restart = given["restart_policy"]
+    restart, job = given["restart_policy"], given["mode"] == "job"
+    generic = [
+        {"DiscreteResourceSpec": {"Kind": kind, "Value": int(number)}}
+        for kind, number in sorted(given["generic_resources"].items())
+    ]
     container = {
         "Image": given["image"],
         "Labels": dict(given["container_labels"]),
@@ -110,13 +181,23 @@ def specification(
         "User": given["user"],
         "ReadOnly": given["read_only"],
         "CapabilityDrop": list(given["drop_capabilities"]),
-        "Privileges": {"NoNewPrivileges": True} if given["no_new_privileges"] else None,
+        "Privileges": _privileges(given),
+        "CapabilityAdd": list(given["add_capabilities"]),
+        "Dir": given["working_directory"],
+        "Hostname": given["hostname"],
+        "Groups": list(given["groups"]),
+        "Sysctls": strings(given["sysctls"]),
+        "Ulimits": [{"Name": each["name"], "Soft": each["soft"], "Hard": each["hard"]} for each in given["ulimits"]],
+        "StopSignal": given["stop_signal"],
+        "TTY": given["tty"],
+        "OpenStdin": given["open_stdin"],
         "Init": given["init"],
         "Hosts": list(given["extra_hosts"]),
-        "DNSConfig": {"Nameservers": list(given["dns_servers"])},
+        "DNSConfig": {"Nameservers": list(given["dns_servers"]), "Search": list(given["dns_search"])},
         "StopGracePeriod": int(given["stop_grace_seconds"] * SECOND),
         "Healthcheck": _healthcheck(given["healthcheck"]),
-        "Mounts": [{"Type": "tmpfs", "Target": path} for path in given["tmpfs"]],
+        "Mounts": [{"Type": "tmpfs", "Target": path} for path in given["tmpfs"]]
+        + [_mount(each) for each in given["mounts"]],
         "Secrets": [_reference("Secret", each, names, ids) for each in given["secrets"]],
         "Configs": [_reference("Config", each, names, ids) for each in given["configs"]],
     }
@@ -127,20 +208,25 @@ def specification(
             "ContainerSpec": container,
             "Resources": {
                 "Limits": {**resources(given["limits"]), "Pids": given["process_limit"]},
-                "Reservations": resources(given["reservations"]),
+                "Reservations": {**resources(given["reservations"]), "GenericResources": generic},
             },
+            "Networks": [{"Target": each["name"], "Aliases": list(each["aliases"])} for each in given["networks"]],
             "LogDriver": _log_driver(given),
             "RestartPolicy": {
-                "Condition": restart["condition"],
+                "Condition": "none" if job else restart["condition"],
                 "Delay": int(restart["delay_seconds"] * SECOND),
                 "MaxAttempts": restart["max_attempts"],
                 "Window": int(restart["window_seconds"] * SECOND),
             },
-            "Placement": {"Constraints": list(given["constraints"]), "MaxReplicas": given["max_replicas_per_node"]},
+            "Placement": {
+                "Constraints": list(given["constraints"]),
+                "MaxReplicas": given["max_replicas_per_node"],
+                "Preferences": [{"Spread": {"SpreadDescriptor": label}} for label in given["spread_over"]],
+            },
         },
-        "Mode": {"Replicated": {"Replicas": replicas}},
-        "UpdateConfig": policy(given["update"]),
-        "RollbackConfig": policy(given["rollback"]),
+        "Mode": _mode(given["mode"], replicas),
+        "UpdateConfig": None if job else policy(given["update"]),
+        "RollbackConfig": None if job else policy(given["rollback"]),
         "EndpointSpec": {
             "Mode": given["endpoint_mode"],
             "Ports": [
@@ -211,7 +297,7 @@ def wanted_replicas(replicas: int, initial: int, present: Mapping[str, Any] | No
     """KEEP leaves the number of a service that is there to whoever sets it, the autoscaler."""
     if replicas != KEEP:
         return replicas
-    return replicas_of(present) if present else initial
+    return replicas_of(present) if present and "Replicated" in present["Mode"] else initial
 
 
 def differences(wanted: Any, present: Any, path: str = "") -> list[str]:
@@ -222,8 +308,14 @@ def differences(wanted: Any, present: Any, path: str = "") -> list[str]:
             line for key in wanted for line in differences(wanted[key], there.get(key), f"{path}.{key}".lstrip("."))
         ]
         # Labels and the like, where what is there too much counts.
-        if path.endswith(("Labels", "LogDriver.Options")):
+        if path.endswith(("Labels", "LogDriver.Options", "DriverConfig.Options", "Sysctls")) or path == "Mode":
             found += [f"{path}.{key}" for key in there if key not in wanted]
+        if path.endswith("Privileges"):
+            found += [
+                f"{path}.{key}"
+                for key in ("NoNewPrivileges", "Seccomp", "AppArmor")
+                if there.get(key) and key not in wanted
+            ]
         return found
     if isinstance(wanted, list):
         there = present if isinstance(present, list) else []
@@ -248,6 +340,9 @@ def sorted_lists(spec: Mapping[str, Any]) -> dict[str, Any]:
             "Ports",
             "Mounts",
             "CapabilityDrop",
+            "CapabilityAdd",
+            "Networks",
+            "Aliases",
             "Constraints",
         ):
             return sorted((in_order(each) for each in value), key=_order)
@@ -272,12 +367,13 @@ def excerpt(spec: Mapping[str, Any], paths: Iterable[str]) -> dict[str, Any]:
     found = {}
     for path in paths:
         value: Any = spec
-        for part in path.split("."):
+        parts = path.split(".")
+        for position, part in enumerate(parts):
             if not isinstance(value, Mapping):
                 break
             # A label's name has dots of its own.
-            if part not in value and path.split(part, 1)[0].endswith("Labels."):
-                value = value.get(path.split("Labels.", 1)[1])
+            if (rest := ".".join(parts[position:])) in value:
+                value = value[rest]
                 break
             value = value.get(part)
         found[path] = value
@@ -303,7 +399,11 @@ def progress(service: Mapping[str, Any], tasks: Sequence[Mapping[str, Any]], upd
     That an update was rolled back once is only a failure for who made it; what is there then may be what is wanted now.
     """
     spec, status = service["Spec"], service.get("UpdateStatus") or {}
+    if is_job(spec):
+        return _job_progress(service, tasks)
     wanted = replicas_of(spec)
+    if "Global" in spec["Mode"]:
+        wanted = max(1, len({task.get("NodeID") for task in tasks if task.get("DesiredState") in COMING}))
     state = status.get("State") or ""
     template = _essential(spec["TaskTemplate"])
     running = sum(
@@ -322,6 +422,22 @@ def progress(service: Mapping[str, Any], tasks: Sequence[Mapping[str, Any]], upd
     return Progress("done", running, wanted)
 
 
+def latest_run(service: Mapping[str, Any], tasks: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
+    """The tasks of a job since its last update."""
+    iteration = ((service.get("JobStatus") or {}).get("JobIteration") or {}).get("Index", 0)
+    return [task for task in tasks if (task.get("JobIteration") or {}).get("Index", 0) == iteration]
+
+
+def _job_progress(service: Mapping[str, Any], tasks: Sequence[Mapping[str, Any]]) -> Progress:
+    result = job_result(service["Spec"])
+    states = {(task.get("Status") or {}).get("State") for task in latest_run(service, tasks)}
+    if result == "completed" or "complete" in states:
+        return Progress("done", 0, 0)
+    if result or states & {"failed", "rejected", "shutdown", "orphaned"}:
+        return Progress("failed", 0, 1, "the job failed")
+    return Progress("waiting", int("running" in states), 1, "the job has not completed")
+
+
 def failed(tasks: Iterable[Mapping[str, Any]]) -> set[str]:
     return {task["ID"] for task in tasks if (task.get("Status") or {}).get("State") in ("failed", "rejected")}
 
@@ -335,9 +451,11 @@ def hopeless(
     """
     if not failures or ((service.get("UpdateStatus") or {}).get("State") or "") in UPDATING:
         return False
-    taken = {task.get("Slot") for task in tasks if (task.get("Status") or {}).get("State") == "running"}
+    taken = {
+        task.get("Slot") or task.get("NodeID") for task in tasks if (task.get("Status") or {}).get("State") == "running"
+    }
     new = failed(tasks) - set(earlier)
-    places = [task.get("Slot") for task in tasks if task["ID"] in new]
+    places = [task.get("Slot") or task.get("NodeID") for task in tasks if task["ID"] in new]
     return any(places.count(place) >= failures for place in set(places) - taken)
 
 

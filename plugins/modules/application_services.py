@@ -1,0 +1,154 @@
+#!/usr/bin/python
+# Apache License 2.0 (see LICENSE)
+"""Deploy or remove all Swarm services of an application."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: application_services
+short_description: Deploy or remove all Swarm services of an application
+version_added: 0.2.0
+author: SutazAI platform team (@sutazai)
+description:
+  - Creates and updates an application's services at the same time, each after its dependencies, and waits until all of
+    them run. Services of the application that are not listed are removed first. Run the module on one manager.
+  - A job runs once for each specification. If a job or an update fails, the module leaves the dependent services as
+    they are, finishes the other services, and fails with the tasks' errors.
+  - A node label pins each local volume to one node. The module never moves that label.
+  - Environment values reach the containers unchanged, even if they look like Swarm templates.
+extends_documentation_fragment: [sutazai.platform.swarm]
+options:
+  name:
+    description: Name of the application.
+    type: str
+    required: true
+  state:
+    description: Whether the application's services should exist.
+    type: str
+    choices: [present, absent]
+    default: present
+  delete_data:
+    description: >-
+      Whether O(state=absent) also removes the node labels that pin the volumes.
+      M(sutazai.platform.application_volumes) deletes the volumes.
+    type: bool
+    default: false
+  services:
+    description:
+      - The services, as the lookup P(sutazai.platform.applications#lookup) returns them. Required if O(state=present).
+      - Each has C(name), C(depends_on), C(pinned_volumes) and C(swarm), which holds options of
+        M(sutazai.platform.swarm_service). Other keys are ignored.
+    type: list
+    elements: dict
+  nodes:
+    description:
+      - Addresses of the nodes that have the application's networks, files and proxies. The module labels these nodes,
+        and the services run only on labelled nodes. A node keeps its label until the application is removed.
+      - If the list is empty, the services can run on any node.
+    type: list
+    elements: str
+    default: []
+  wait_seconds:
+    description: Time to wait for each service after its dependencies are ready, in seconds.
+    type: int
+    default: 600
+  report_problems:
+    description: Whether to return errors in RV(problems) instead of failing. Use this option in tasks with C(no_log).
+    type: bool
+    default: false
+attributes:
+  check_mode: {support: full, description: Reports the changes without applying them.}
+  diff_mode: {support: full, description: "Shows the changed fields, but no environment values, commands or secrets."}
+"""
+
+EXAMPLES = r"""
+- name: Deploy the shop
+  sutazai.platform.application_services:
+    name: shop
+    services:
+      - name: migrate
+        swarm: {name: shop_migrate, image: "shop:2", mode: job, args: [migrate]}
+      - name: api
+        depends_on: [migrate]
+        swarm: {name: shop_api, image: "shop:2", replicas: 2, update: {failure_action: rollback}}
+  run_once: true
+"""
+
+RETURN = r"""
+created:
+  description: Names of the Swarm services that were created.
+  returned: always
+  type: list
+  elements: str
+updated:
+  description: Names of the Swarm services that were updated, including updates that were rolled back.
+  returned: always
+  type: list
+  elements: str
+removed:
+  description: Names of the Swarm services that were removed.
+  returned: always
+  type: list
+  elements: str
+pinned:
+  description: Host name of the node that holds each local volume.
+  returned: always
+  type: dict
+problems:
+  description: Error messages. Empty if all services have converged.
+  returned: always
+  type: list
+  elements: str
+"""
+
+from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule, redacted
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm import application
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.deployment import Deployment
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import (
+    CONNECTION_ARGUMENTS,
+    Engine,
+    EngineRefused,
+    EngineUnreachable,
+    no_swarm_yet,
+)
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.managed import Cluster, ServiceError
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.pins import PinError
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.plan import WrongConstraint
+
+
+def main() -> None:
+    module = RedactingModule(
+        argument_spec={
+            **CONNECTION_ARGUMENTS,
+            "name": {"type": "str", "required": True},
+            "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
+            "delete_data": {"type": "bool", "default": False},
+            "services": {"type": "list", "elements": "dict"},
+            "nodes": {"type": "list", "elements": "str", "default": []},
+            "wait_seconds": {"type": "int", "default": 600},
+            "report_problems": {"type": "bool", "default": False},
+        },
+        supports_check_mode=True,
+        required_if=[("state", "present", ("services",))],
+    )
+    given, absent = module.params, module.params["state"] == "absent"
+    engine = Engine(given["socket"], newest=True)
+    deployment = Deployment(Cluster(engine), given["name"], given["wait_seconds"], module.check_mode, module.warn)
+    problems = []
+    try:
+        planned = [] if absent else application.planned(given["name"], given["services"], bool(given["nodes"]))
+        if module.check_mode and no_swarm_yet(engine):
+            deployment.result.update(changed=bool(planned), created=[each.options["name"] for each in planned])
+        elif absent:
+            deployment.remove(forget_volumes=given["delete_data"])
+        else:
+            deployment.apply(planned, given["nodes"])
+    except (ServiceError, PinError, WrongConstraint, EngineRefused, EngineUnreachable) as failure:
+        problems = redacted(str(failure)).splitlines()
+        if not given["report_problems"]:
+            module.fail_json(msg=str(failure), problems=problems, **deployment.result)
+    module.exit_json(problems=problems, **deployment.result)
+
+
+if __name__ == "__main__":
+    main()
