@@ -62,11 +62,6 @@ pinned:
   description: Host name of the node that holds each local volume.
   returned: always
   type: dict
-mounts:
-  description: Sources of the bind mounts that the services use now or would use after a rollback.
-  returned: always
-  type: list
-  elements: str
 """
 
 import time
@@ -91,7 +86,7 @@ def report(
 ) -> dict[str, Any]:
     hostnames = {node["ID"]: pins.hostname(node) for node in nodes}
     tasks_by_service = application.by_service(tasks)
-    states, problems, mounts = {}, [], set[str]()
+    states, problems = {}, []
     for full_name, service in sorted(application.services_of(name, services).items()):
         own, spec = tasks_by_service.get(service["ID"], []), service["Spec"]
         now = model.progress(service, own, updated=False)
@@ -107,22 +102,13 @@ def report(
             count = "" if model.is_job(spec) else f"{now.running} of {now.wanted} tasks are running and up to date"
             reasons = [count, now.message, *model.complaints(own, hostnames, 2)]
             problems.append(redacted(f"{full_name}: {'; '.join(filter(None, reasons))}"))
-        for each in filter(None, (spec, service.get("PreviousSpec"))):
-            used = each["TaskTemplate"]["ContainerSpec"].get("Mounts") or []
-            mounts.update(mount["Source"] for mount in used if mount["Type"] == "bind")
     problems += [
         f"The service {each} of {name} does not exist. Run playbooks/applications.yml."
         for each in expected
         if each not in states
     ]
     pinned = {volume: ", ".join(map(pins.hostname, held)) for volume, held in pins.holders(name, nodes).items()}
-    return {
-        "healthy": not problems,
-        "problems": problems,
-        "services": states,
-        "pinned": pinned,
-        "mounts": sorted(mounts),
-    }
+    return {"healthy": not problems, "problems": problems, "services": states, "pinned": pinned}
 
 
 def main() -> None:

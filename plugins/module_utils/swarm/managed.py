@@ -249,7 +249,7 @@ class Service:
         stored = find_service(self.engine, self.name)
         if stored is None:
             raise ServiceError(f"{self.name} was removed by another client during the update.")
-        self._template = stored["Spec"]["TaskTemplate"]
+        self._template = spec["TaskTemplate"]
         return stored
 
     def _update(self, present: Json, spec: Json) -> None:
@@ -277,8 +277,12 @@ class Service:
     def problem(self, seconds: float) -> str:
         """Explains why the last check did not return done."""
         (service, tasks), now = self._seen, self.progress
-        template = self._template or service["Spec"]["TaskTemplate"]
-        mine = [task for task in tasks if model.same_template(task.get("Spec") or {}, template)]
+        if self._template:  # after a rollback, the service no longer has the template that failed
+            mine = [task for task in tasks if not model.changes(self._template, task.get("Spec") or {})]
+        else:
+            mine = [
+                task for task in tasks if model.same_template(task.get("Spec") or {}, service["Spec"]["TaskTemplate"])
+            ]
         short = f"Only {now.running} of {now.wanted} tasks of {self.name} are running and up to date"
         if model.is_job(service["Spec"]):
             mine = model.latest_run(service, tasks)

@@ -304,11 +304,13 @@ def differences(wanted: Any, present: Any, path: str = "") -> list[str]:
     """The paths of what isn't as wanted. What isn't named here is the engine's; an empty value is the same as none."""
     if isinstance(wanted, Mapping):
         there = present if isinstance(present, Mapping) else {}
+        if path == "Mode" and set(wanted) != set(there):
+            return [path]
         found = [
             line for key in wanted for line in differences(wanted[key], there.get(key), f"{path}.{key}".lstrip("."))
         ]
         # Labels and the like, where what is there too much counts.
-        if path.endswith(("Labels", "LogDriver.Options", "DriverConfig.Options", "Sysctls")) or path == "Mode":
+        if path.endswith(("Labels", "LogDriver.Options", "DriverConfig.Options", "Sysctls")):
             found += [f"{path}.{key}" for key in there if key not in wanted]
         if path.endswith("Privileges"):
             found += [

@@ -1,0 +1,333 @@
+"""Deployments of an application, against a simulated Swarm and clock."""
+
+from __future__ import annotations
+
+import copy
+import json
+import re
+from datetime import UTC, datetime
+from types import SimpleNamespace
+from urllib.parse import parse_qs
+
+import pytest
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm import (
+    ahead,
+    application,
+    deployment,
+    managed,
+    pins,
+    removal,
+)
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import EngineRefused
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.managed import Cluster, ServiceError
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.state import node_of
+from ansible_collections.sutazai.platform.plugins.modules.application_services_info import report
+
+PIN = "volume.sutazai.shop.shop_data"
+
+
+def without_empty(value):
+    if isinstance(value, dict):
+        return {key: without_empty(each) for key, each in value.items() if each or each == {}}
+    return [without_empty(each) for each in value] if isinstance(value, list) else value
+
+
+class Swarm:
+    """Tasks of the image `broken` fail, and their update is rolled back. Tasks of `flapping` restart every second."""
+
+    def __init__(self) -> None:
+        self.now, self.reads, self.writes = 1000.0, [], []
+        self.services, self.tasks, self.secrets = {}, [], {}
+        self.nodes = [
+            {
+                "ID": name,
+                "Version": {"Index": 1},
+                "Spec": {"Role": "manager", "Availability": "active", "Labels": {}},
+                "Status": {"State": "ready", "Addr": f"10.0.0.{number}"},
+                "Description": {
+                    "Hostname": name,
+                    "Engine": {"EngineVersion": "26.1.5"},
+                    "Resources": {"MemoryBytes": 100 * number},
+                },
+            }
+            for number, name in enumerate("ab", 1)
+        ]
+
+    def sleep(self, seconds):
+        self.now += seconds
+        for task in self.tasks:
+            if task["Spec"]["ContainerSpec"]["Image"] == "flapping":
+                task["ID"], task["Status"]["Timestamp"] = str(self.now), self.timestamp()
+
+    def timestamp(self):
+        return datetime.fromtimestamp(self.now, UTC).strftime("%Y-%m-%dT%H:%M:%S.000000001Z")
+
+    def get(self, url):
+        self.reads.append(url)
+        path, _, query = url.partition("?")
+        if path == "/networks/missing":
+            raise EngineRefused(404, "not found")
+        if path.startswith("/networks/"):
+            return {"Id": f"id-{path.rpartition('/')[2]}"}
+        names = json.loads(parse_qs(query)["filters"][0])["name"] if query else self.services
+        lists = {"/nodes": self.nodes, "/tasks": self.tasks, "/secrets": list(self.secrets.values()), "/configs": []}
+        return copy.deepcopy(
+            {**lists, "/swarm": {"ID": "s"}, "/services": [self.services[name] for name in names]}[path]
+        )
+
+    def request(self, method, url, body=None, headers=None):
+        _, kind, key, *_ = re.split("[/?]", url)
+        self.writes.append((method, kind, body["Name"] if key == "create" else key))
+        if method == "DELETE":
+            del getattr(self, kind)[key]
+            self.tasks = [task for task in self.tasks if task["ServiceID"] != key]
+        elif kind == "nodes":
+            next(node for node in self.nodes if node["ID"] == key)["Spec"] = body
+        elif kind == "secrets":
+            self.secrets[body["Name"]] = {"ID": body["Name"], "Spec": body}
+        else:
+            self.store(without_empty(body))
+        return {"ID": body and body.get("Name")}
+
+    def store(self, spec):
+        name, job = spec["Name"], spec["Mode"].get("ReplicatedJob")
+        old, broken = self.services.get(name), spec["TaskTemplate"]["ContainerSpec"]["Image"] == "broken"
+        version = {"Index": len(self.writes)}
+        self.services[name] = {"ID": name, "Spec": spec, "Version": version, "JobStatus": {"JobIteration": version}}
+        if job and not job.get("TotalCompletions"):
+            return
+        if broken and old and not job:
+            self.services[name].update(Spec=old["Spec"], UpdateStatus={"State": "rollback_completed"})
+        else:
+            self.tasks = [task for task in self.tasks if task["ServiceID"] != name]
+        status = (
+            {"State": "failed", "Err": "non-zero exit (3)"} if broken else {"State": "complete" if job else "running"}
+        )
+        self.tasks.append(
+            {
+                "ID": f"task-{len(self.writes)}",
+                "ServiceID": name,
+                "NodeID": "a",
+                "Spec": spec["TaskTemplate"],
+                "JobIteration": version,
+                "DesiredState": "shutdown" if broken else "complete" if job else "running",
+                "Status": {**status, "Timestamp": self.timestamp()},
+            }
+        )
+
+    def deployment(self, check=False):
+        self.reads, self.before = [], len(self.writes)
+        return deployment.Deployment(Cluster(self), "shop", 60, check, pytest.fail)
+
+    def deploy(self, *services, check=False, nodes=()):
+        run = self.deployment(check)
+        run.apply(application.planned("shop", services, bool(nodes)), nodes)
+        return run.result
+
+    def template(self, name):
+        return self.services[f"shop_{name}"]["Spec"]["TaskTemplate"]
+
+
+@pytest.fixture
+def swarm(monkeypatch):
+    swarm = Swarm()
+    clock = SimpleNamespace(time=lambda: swarm.now, monotonic=lambda: swarm.now, sleep=swarm.sleep)
+    monkeypatch.setattr(deployment, "time", clock)
+    monkeypatch.setattr(managed, "time", clock)
+    return swarm
+
+
+def service(name, after=(), volumes=(), **options):
+    swarm = {"name": f"shop_{name}", "image": "good", **options}
+    return {"name": name, "depends_on": list(after), "pinned_volumes": list(volumes), "swarm": swarm}
+
+
+def test_independent_services_start_together_and_dependents_later(swarm):
+    result = swarm.deploy(service("api", ["migrate"]), service("migrate", mode="job"), service("other"))
+    assert result["created"] == ["shop_migrate", "shop_other", "shop_api"]
+
+
+def test_an_unchanged_run_writes_nothing_and_reads_no_single_service(swarm):
+    services = [service(f"s{number}", networks=[{"name": "net"}]) for number in range(20)] + [
+        service("job", mode="job")
+    ]
+    swarm.deploy(*services)
+    assert not swarm.deploy(*services)["changed"]
+    assert len(swarm.writes) == swarm.before
+    assert len(swarm.reads) < 10
+
+
+@pytest.mark.parametrize(
+    ("option", "field"),
+    [
+        ({"networks": [{"name": "net", "aliases": ["b", "a"]}]}, "Networks"),
+        ({"mounts": [{"type": "volume", "source": "v", "target": "/v", "driver_options": {"type": "nfs"}}]}, "Mounts"),
+        ({"mounts": [{"type": "tmpfs", "target": "/t", "size_bytes": 9}]}, "Mounts"),
+        ({"working_directory": "/app"}, "Dir"),
+        ({"hostname": "h"}, "Hostname"),
+        ({"mode": "global"}, "Global"),
+        ({"add_capabilities": ["NET_RAW"]}, "CapabilityAdd"),
+        ({"groups": ["5"]}, "Groups"),
+        ({"sysctls": {"net.core.somaxconn": 9}}, "net.core.somaxconn"),
+        ({"ulimits": [{"name": "nofile", "soft": 1, "hard": 2}]}, "Ulimits"),
+        ({"stop_signal": "SIGINT"}, "StopSignal"),
+        ({"tty": True}, "TTY"),
+        ({"open_stdin": True}, "OpenStdin"),
+        ({"dns_search": ["example.org"]}, "Search"),
+        ({"generic_resources": {"GPU": 1}}, "GenericResources"),
+        ({"spread_over": ["node.labels.zone"]}, "Preferences"),
+        ({"unconfined": True}, "Seccomp"),
+    ],
+)
+def test_adding_and_removing_an_option_is_reported_once(swarm, option, field):
+    plain = service("api", no_new_privileges=True)
+    swarm.deploy(plain)
+    for wanted in (service("api", no_new_privileges=True, **option), plain):
+        result = swarm.deploy(wanted)
+        assert result["updated"] == ["shop_api"]
+        assert field in str(result["diff"])
+        assert not swarm.deploy(wanted)["changed"]
+
+
+def test_a_completed_job_runs_again_only_with_a_new_specification(swarm):
+    swarm.deploy(service("migrate", mode="job"))
+    swarm.tasks.clear()
+    assert not swarm.deploy(service("migrate", mode="job"))["changed"]
+    assert swarm.deploy(service("migrate", mode="job", args=["2"]))["updated"] == ["shop_migrate"]
+
+
+def test_a_failed_job_blocks_its_dependents_and_runs_again(swarm):
+    services = [service("migrate", mode="job", image="broken"), service("api", ["migrate"]), service("other")]
+    runs = set()
+    for _ in range(2):
+        with pytest.raises(
+            ServiceError, match=r"(?s)job shop_migrate failed.*a: non-zero exit \(3\).*dependency failed: api"
+        ):
+            swarm.deploy(*services)
+        runs |= {task["ID"] for task in swarm.tasks if task["ServiceID"] == "shop_migrate"}
+    assert (set(swarm.services), len(runs)) == ({"shop_migrate", "shop_other"}, 2)
+    found = report("shop", ["api"], swarm.get("/services"), swarm.tasks, swarm.nodes)
+    assert {name: each["state"] for name, each in found["services"].items()} == {
+        "migrate": "failed",
+        "other": "running",
+    }
+    assert len(found["problems"]) == 2
+
+
+def test_a_rollback_fails_with_the_reason(swarm):
+    swarm.deploy(service("api"))
+    with pytest.raises(ServiceError, match=r"(?s)was rolled back.*non-zero exit \(3\)"):
+        swarm.deploy(service("api", image="broken"))
+    assert not swarm.deploy(service("api"))["changed"]
+
+
+@pytest.mark.parametrize(("image", "message"), [("flapping", "did not stay up"), ("broken", "Only 0 of 1 tasks")])
+def test_a_new_service_that_does_not_keep_running_fails(swarm, image, message):
+    with pytest.raises(ServiceError, match=message):
+        swarm.deploy(service("api", image=image))
+
+
+@pytest.mark.parametrize(
+    ("wrong", "message"),
+    [
+        (service("api", ["api"]), "has a cycle"),
+        (service("api", ["ghost"]), "depends on ghost"),
+        (service("api", image=""), "has no image"),
+        (service("api", colour="red"), "invalid option: colour"),
+        (service("api", networks=[{"name": "missing"}]), "no network missing"),
+        (service("api", volumes=["shop_data"], reservations={"memory_bytes": 999}), "No active node"),
+    ],
+)
+def test_bad_input_changes_nothing(swarm, wrong, message):
+    swarm.deploy(service("old"))
+    with pytest.raises((ServiceError, pins.PinError), match=message):
+        swarm.deploy(service("good"), wrong)
+    assert len(swarm.writes) == swarm.before
+
+
+def test_a_service_of_another_owner_is_not_replaced(swarm):
+    swarm.services["shop_api"] = {"ID": "x", "Spec": {"Name": "shop_api"}}
+    with pytest.raises(ServiceError, match="do not belong to the application shop"):
+        swarm.deploy(service("api"))
+
+
+def test_check_mode_reports_changes_without_secret_values(swarm):
+    def api(secret):
+        mount = {"type": "volume", "source": "v", "target": "/v", "driver_options": {"o": secret}}
+        return service(
+            "api", environment={"X": secret}, args=[secret], healthcheck={"test": ["CMD", secret]}, mounts=[mount]
+        )
+
+    swarm.deploy(api("hunter1"), service("old"))
+    result = swarm.deploy(
+        api("hunter2"), service("new", volumes=["shop_data"], environment={"X": "hunter3"}), check=True
+    )
+    assert (result["created"], result["updated"], result["removed"]) == (["shop_new"], ["shop_api"], ["shop_old"])
+    assert "X (new value hidden)" in str(result) and "hunter" not in str(result)
+    assert len(swarm.writes) == swarm.before
+
+
+def test_the_environment_is_spelled_as_in_compose(swarm):
+    swarm.deploy(service("api", environment={"A": True, "B": None, "C": "{{ x }}"}))
+    assert swarm.template("api")["ContainerSpec"]["Env"] == ["A=true", 'C={{"{{"}} x }}']
+
+
+@pytest.mark.parametrize(("docker", "interval"), [("26.1.5", 3 * 10**9), ("20.10.24", None)])
+def test_a_slow_health_check_starts_fast_if_docker_can(swarm, docker, interval):
+    swarm.nodes[1]["Description"]["Engine"]["EngineVersion"] = docker
+    swarm.deploy(service("api", healthcheck={"test": ["CMD", "true"], "interval_seconds": 60}))
+    check = swarm.template("api")["ContainerSpec"]["Healthcheck"]
+    assert (check.get("StartInterval"), check["StartPeriod"]) == (interval, 60 * 10**9)
+
+
+def test_an_unlisted_service_is_removed_with_its_secrets(swarm):
+    swarm.deploy(service("old", secrets=[{"name": "long" * 20, "content": "x", "target": "t"}]))
+    assert [len(name) for name in swarm.secrets] == [64]
+    swarm.deploy(service("new"))
+    assert (list(swarm.services), swarm.secrets) == (["shop_new"], {})
+
+
+def test_connected_volumes_share_a_node_and_others_spread(swarm):
+    volumes = {"one": ["v1"], "two": ["v2"], "both": ["v1", "v2"], "alone": ["v3"]}
+    result = swarm.deploy(*(service(name, volumes=each) for name, each in volumes.items()))
+    assert result["pinned"] == {"v1": "b", "v2": "b", "v3": "a"}
+    with pytest.raises(pins.PinError, match="v1 on b, v3 on a"):
+        swarm.deploy(service("both", volumes=["v1", "v3"]))
+
+
+def test_only_prepared_nodes_get_tasks_and_volumes(swarm):
+    assert swarm.deploy(service("db", volumes=["shop_data"]), nodes=["10.0.0.1"])["pinned"] == {"shop_data": "a"}
+    assert [sorted(node["Spec"]["Labels"]) for node in swarm.nodes] == [["prepared.sutazai.shop", PIN], []]
+    assert swarm.template("db")["Placement"]["Constraints"] == [
+        "node.labels.prepared.sutazai.shop == true",
+        f"node.labels.{PIN} == true",
+    ]
+
+
+def test_a_pin_outlives_the_services_until_the_data_is_deleted(swarm):
+    swarm.deploy(service("db", volumes=["shop_data"]))
+    swarm.deployment().remove(forget_volumes=False)
+    assert swarm.services == {}
+    swarm.nodes[1]["Status"]["State"] = "down"
+    assert swarm.deploy(service("db", volumes=["shop_data"]), check=True)["pinned"] == {"shop_data": "b"}
+    swarm.deployment().remove(forget_volumes=True)
+    assert swarm.nodes[1]["Spec"]["Labels"] == {}
+
+
+def test_a_lost_node_does_not_lead_to_an_empty_volume(swarm):
+    swarm.deploy(service("db", volumes=["shop_data"]))
+    nodes = [node_of(node) for node in swarm.nodes]
+    assert "b holds the data" in removal.removal_problems(nodes, nodes[1:])[0]
+    del swarm.nodes[1]
+    with pytest.raises(pins.PinError, match=f"--label-add {PIN}=true"):
+        swarm.deploy(service("db", volumes=["shop_data"]))
+
+
+def test_a_drain_copies_no_singleton_and_waits_for_no_job_or_pinned_service(swarm):
+    singleton = {"sutazai.singleton": "true"}
+    swarm.deploy(service("api"), service("db", volumes=["shop_data"], labels=singleton), service("job", mode="job"))
+    assert ahead.to_move(swarm, ["a"]) == {"shop_api": 1}
+    services = [{**each, "ServiceStatus": {"RunningTasks": 0, "DesiredTasks": 1}} for each in swarm.services.values()]
+    assert removal.unsettled([], [], services, set(swarm.services)) == [
+        "shop_api has 0 of 1 replicas on the remaining nodes"
+    ]
