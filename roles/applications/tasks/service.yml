@@ -7,12 +7,12 @@
   sutazai.platform.application_services: >-
     {{ __applications_plan | selectattr('name', 'eq', item) | first
        | sutazai.platform.application_deployment(__applications_all_mounts, __applications_all_images, __applications_logins[item])
-       | combine({'wait_seconds': applications_deploy_seconds}) }}
+       | combine({'wait_seconds': applications_deploy_seconds, 'nodes': ansible_play_hosts | map('extract', hostvars, 'platform_address') | list}) }}
   loop: "{{ __applications_plan | sort(attribute='state') | map(attribute='name') | list }}" # absent ones first, to free their resources
   when: __applications_deploys
 
 # Without a manager in the play, no service was changed or removed.
-- name: Delete what the services no longer need
+- name: Delete the unused networks, volumes, files and images
   when: __applications_managers_in_play | length > 0
   block:
     - name: Remove the networks of absent applications
