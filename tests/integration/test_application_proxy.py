@@ -197,6 +197,21 @@ def test_a_redis_client_writes_to_the_master_with_or_without_its_old_password(pr
         assert client.set("key", "x" * 100_000) and client.get("key") == b"x" * 100_000
 
 
+def test_a_first_request_can_be_larger_than_the_proxys_buffer(proxy):
+    with socket.create_connection((SHOP, proxy.ports["redis"]), 40) as client:
+        client.sendall(b"*3\r\n$6\r\nAPPEND\r\n$5\r\nlarge\r\n$100000\r\n" + b"x" * 100_000 + b"\r\n")
+        assert client.recv(100) == b":100000\r\n"
+
+
+def test_a_new_connection_waits_for_a_master_with_enough_replicas(proxy):
+    proxy.admin(MASTER).config_set("min-replicas-to-write", 0)  # INFO then reports no good replicas
+    eventually(lambda: "redis-shop" in proxy.status()["unavailable"])
+    with socket.create_connection((SHOP, proxy.ports["redis"]), 40) as client:
+        client.sendall(b"PING\r\n")
+        proxy.admin(MASTER).config_set("min-replicas-to-write", 1)
+        assert client.recv(100) == b"+PONG\r\n"
+
+
 def test_a_reload_keeps_a_blocked_connection_and_sends_new_ones_to_the_master(proxy):
     with socket.create_connection((SHOP, proxy.ports["redis"]), 40) as blocked:
         blocked.sendall(b"BLPOP jobs 0\r\n")

@@ -162,3 +162,19 @@ def test_an_export_has_no_hash_and_changes_nothing_when_it_is_applied(live):
     users = [{**each, "password": passwords[each["name"]], "state": "present"} for each in exported["users"]]
     vhosts = [{**each, "state": "present"} for each in exported["vhosts"]]
     assert says(live, users=users, vhosts=vhosts) == []
+
+
+def test_an_ignored_virtual_host_keeps_its_permissions_and_is_not_exported(live):
+    before = model.exported(live)
+    live["vhosts"].append({"name": "app-shop"})
+    live["users"].append({"name": "app-shop"})
+    live["permissions"].append({**live["permissions"][0], "vhost": "app-shop"})
+    assert says(live, users=[user()]) == ["revoke the permissions of app in app-shop"]
+    assert says(live, users=[user()], ignored_vhosts=["app-shop"]) == []
+    assert model.exported(model.without_vhosts(live, ["app-shop"])) == before
+
+
+def test_only_an_existing_observer_without_permissions_gets_empty_ones(live):
+    vhost = {"name": "/", "state": "present", "observers": ["guest", "app", "missing"]}
+    (change,) = model.plan(live, wanted(vhosts=[vhost]))
+    assert (change.path, set(change.body.values())) == (path("permissions", "/", "guest"), {"^$"})
