@@ -13,3 +13,4 @@
   retries: "{{ application_proxy_wait_seconds | int // 2 }}"
   delay: 2
   check_mode: false
+  when: not (ansible_check_mode and __application_proxy_rendered is defined) # in check mode, main.yml has not applied its configuration
