@@ -19,6 +19,7 @@ MAPPED = frozenset(
         *("logging.driver", "logging.options", "deploy.mode", "deploy.replicas", "deploy.labels"),
         *(f"build.{key}" for key in ("context", "dockerfile", "dockerfile_inline", "args", "target")),
         *(f"healthcheck.{key}" for key in ("test", "interval", "timeout", "retries", "start_period", "disable")),
+        "healthcheck.start_interval",
         *(f"deploy.resources.limits.{key}" for key in (*RESOURCES, "pids")),
         *(f"deploy.resources.reservations.{key}" for key in (*RESOURCES, "devices", "generic_resources")),
         *(f"deploy.placement.{key}" for key in ("constraints", "preferences", "max_replicas_per_node")),
@@ -29,14 +30,14 @@ MAPPED = frozenset(
 HARMLESS = frozenset(
     (
         *("expose", "profiles", "env_file", "label_file", "develop", "attach", "pull_policy", "deploy.endpoint_mode"),
-        *("healthcheck.start_interval", "build.cache_from", "build.cache_to", "build.tags", "build.labels"),
+        *("build.cache_from", "build.cache_to", "build.tags", "build.labels"),
         *(f"deploy.restart_policy.{key}" for key in ("condition", "max_attempts", "window")),
     )
 )
 SECTIONS = frozenset(path.rsplit(".", depth)[0] for path in MAPPED for depth in range(1, path.count(".") + 1))
 ADVICE = {
     "network_mode": "Call other services by name, and list outside addresses in egress.",
-    "models": "Use the platform's Ollama at http://ollama:11434, which the setting stores provides.",
+    "models": "Add ollama: ollama to stores, and point the service's environment to http://ollama:11434/v1.",
     "devices": "Request a GPU with gpus.",
     "runtime": "Request a GPU with gpus, and make NVIDIA's runtime the default on its host.",
     "volumes_from": "Mount the same named volume in both services.",

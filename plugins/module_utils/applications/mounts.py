@@ -13,9 +13,10 @@ from .report import Service, setting
 
 DOCKER_SOCKETS = ("/var/run/docker.sock", "/run/docker.sock")
 SHARED_FILE_SYSTEMS = ("nfs", "nfs4", "cifs")
+# Matches data/x and app_data, but not data-pipeline.
 DATA_NAME = re.compile(
     r"(^|[/_.-])((pg)?data(base)?s?|db|sqlite3?|logs?|storage|cache|uploads?|outputs?|backups?|state|shared|"
-    r"workspaces?|volumes?|models|results|reports|tmp)($|[/_.-])",
+    r"workspaces?|volumes?|models|results|reports|tmp)($|/)",
     re.IGNORECASE,
 )
 # The Swarm's limit for a secret. Docker 20.10 has the same limit for a config.
@@ -76,38 +77,53 @@ def looks_like_data(source: str, target: str, project: Path) -> bool:
     return source.endswith((".db", ".sqlite", ".sqlite3", ".log")) or os.path.getsize(source) == 0
 
 
+def as_volume(service: Service, path: str, target: str) -> str:
+    """The override that replaces a bind mount. Mounts of the same path get the same volume."""
+    name = re.sub(r"[^a-z0-9]+", "-", f"{path}-volume".lower()).strip("-")
+    return setting(services={service.name: {"volumes": [f"{name}:{target}"]}}, volumes={name: {}})
+
+
+def check_host_path(service: Service, key: str, path: str, alternative: str = "") -> None:
+    if any(inside(socket, [path]) for socket in DOCKER_SOCKETS) and not service.allowed("docker_socket"):
+        consent = setting(allow={"docker_socket": [service.name]})
+        service.reject(key, "The Docker socket gives full control of the host.", f"Allow it with {consent}.")
+    if path not in DOCKER_SOCKETS and not inside(path, service.settings.get("allow", {}).get("host_paths", [])):
+        remedy = f"Allow each host's own path with {setting(allow={'host_paths': [path]})}.{alternative}"
+        service.reject(key, f"{path} is a path on the host, outside the application's directory.", remedy)
+
+
 def bind(service: Service, mount: Mapping[str, Any], directories: Directories, result: Mounts) -> None:
     source, target, read_only = os.path.normpath(mount["source"]), mount["target"], bool(mount.get("read_only"))
     key, allow = f"volumes:{target}", service.settings.get("allow", {})
     on_host = {"type": "bind", "source": source, "target": target, "read_only": read_only}
+    if source.endswith("/~") or "/~/" in source:  # without HOME, Compose treats ~ as a relative path
+        service.reject(
+            key,
+            "The mount is in a home directory.",
+            f"Use a full path, or {as_volume(service, source.partition('/~')[2], target)}.",
+        )
+        return
     if mount.get("bind", {}).get("propagation", "rprivate") != "rprivate":
         service.reject(key, "The platform does not support mount propagation.", "Remove the option from the mount.")
     if not inside(source, [directories.project, directories.inventory, *allow.get("controller_paths", [])]):
-        has_socket = any(inside(socket, [source]) for socket in DOCKER_SOCKETS)
-        if has_socket and not service.allowed("docker_socket"):
-            consent = setting(allow={"docker_socket": [service.name]})
-            service.reject(key, "The Docker socket gives full control of the host.", f"Allow it with {consent}.")
-        if source not in DOCKER_SOCKETS and not inside(source, allow.get("host_paths", [])):
-            service.reject(
-                key,
-                f"{source} is outside the application's directory.",
-                f"Mount each host's own path with {setting(allow={'host_paths': [source]})}, or copy it from the "
-                f"controller with {setting(allow={'controller_paths': [source]})}.",
-            )
+        copy = " To copy it from the controller instead, list it in allow.controller_paths."
+        check_host_path(service, key, source, copy)
+        if not read_only and source not in DOCKER_SOCKETS:
+            service.warn(f"can write to {source} of its host. That data does not follow it to another host.")
         result.swarm.append(on_host)
         return
     if not may_leave_controller(service, key, source, directories):
         return
-    name = re.sub(r"[^a-z0-9]+", "-", os.path.relpath(source, directories.project).lower()).strip("-") or "files"
-    volume = setting(services={service.name: {"volumes": [f"{name}-volume:{target}"]}}, volumes={f"{name}-volume": {}})
+    volume = as_volume(service, os.path.relpath(source, directories.project), target)
     if not os.path.exists(source):
         service.reject(key, f"{source} does not exist.", f"Create it, or mount an empty named volume with {volume}.")
     elif not read_only and looks_like_data(source, target, directories.project):
-        service.reject(
-            key,
-            f"{source} seems to hold data that the service writes, but the hosts get read-only copies.",
-            f"Mount a named volume, which starts empty, with {volume}. If the service only reads, add :ro to the mount.",
-        )
+        remedy = f"Mount a named volume, which starts empty, with {volume}. If the service only reads, add :ro."
+        if not os.path.isdir(source):
+            relative = os.path.join(".", os.path.relpath(source, directories.project))
+            confirmed = setting(services={service.name: {"volumes": [f"{relative}:{target}:ro"]}})
+            remedy = f"If the service only reads, set {confirmed}. Otherwise, keep the file in a named volume."
+        service.reject(key, f"{source} seems to hold data, but the hosts get read-only copies.", remedy)
     else:
         if not read_only:
             service.warn(f"gets a read-only copy of its bind mount at {target}. Add :ro to the mount to confirm this.")
@@ -131,18 +147,17 @@ def volume(service: Service, mount: Mapping[str, Any], result: Mounts) -> None:
     driver_options = {option: str(value) for option, value in declared.get("driver_opts", {}).items()}
     options["source"] = f"{service.report.application}_{name}"
     kind, device = driver_options.get("type"), driver_options.get("device", "")
+    is_local = kind not in (*SHARED_FILE_SYSTEMS, "tmpfs") or "bind" in driver_options.get("o", "")
     if declared.get("external"):
         own = setting(volumes={name: {"external": False}})
         service.reject(key, f"The volume {name} is external.", f"Give the application an empty volume with {own}.")
     elif declared.get("driver", "local") != "local":
         service.reject(key, f"The volume {name} needs a volume plugin.", "Use the driver local, with NFS if needed.")
-    elif driver_options and kind not in (*SHARED_FILE_SYSTEMS, "tmpfs"):
-        if not inside(device, service.settings.get("allow", {}).get("host_paths", [])):
-            consent = setting(allow={"host_paths": [device]})
-            service.reject(key, f"The volume {name} mounts {device} of the host.", f"Allow it with {consent}.")
+    elif driver_options and is_local:
+        check_host_path(service, key, os.path.normpath(device or "/"))
     if driver_options:
         options.update(driver="local", driver_options=driver_options)
-    if kind not in (*SHARED_FILE_SYSTEMS, "tmpfs") and options["source"] not in result.pinned:
+    if is_local and options["source"] not in result.pinned:
         result.pinned.append(options["source"])
     result.swarm.append(options)
 
@@ -171,7 +186,7 @@ def mounts(service: Service, directories: Directories) -> Mounts:
             service.reject(f"volumes:{mount['target']}", f"The platform does not support this {mount['type']} mount.")
     result.swarm += [tmpfs(service, each) for each in service.get("tmpfs", [])]
     if size := service.get("shm_size"):
-        result.swarm.append(tmpfs(service, f"/dev/shm:size={size}"))
+        result.swarm.append(tmpfs(service, f"/dev/shm:size={size}"))  # noqa: S108 - a path in the container
     if service.get("use_api_socket"):
         if not service.allowed("docker_socket"):
             consent = setting(allow={"docker_socket": [service.name]})
@@ -180,6 +195,17 @@ def mounts(service: Service, directories: Directories) -> Mounts:
         if all(each["target"] != DOCKER_SOCKETS[0] for each in result.swarm):
             result.swarm.append({"type": "bind", "source": DOCKER_SOCKETS[0], "target": DOCKER_SOCKETS[0]})
     return result
+
+
+def check_mount_points(service: Service, files: list[dict[str, str]], targets: list[str]) -> None:
+    """Docker cannot create a mount point inside a read-only mount."""
+    for target in map(Path, targets):
+        parents = [each for each in map(Path, targets) if each in target.parents]
+        closest = max(parents, key=lambda parent: len(parent.parts), default=None)
+        for each in files:
+            if Path(each["target"]) == closest and not (point := each["source"] / target.relative_to(closest)).exists():
+                why = f"The mount at {target} needs a mount point in the read-only copy at {closest}."
+                service.reject(f"volumes:{target}", why, f"Create {point}, as an empty directory or file.")
 
 
 def content(service: Service, kind: str, name: str, directories: Directories) -> str:

@@ -14,6 +14,7 @@ from typing import Any
 
 from ..common.problems import Problem, merged, name_list
 from ..postgresql import application_settings
+from ..redis.applications import instances as redis_instances
 from . import compose, keys, services, settings, stores
 from .mounts import Directories
 from .report import Report, Service, setting
@@ -143,10 +144,12 @@ def add_contents(application: dict[str, Any], platform: Platform, report: Report
 
 
 def check_store_settings(application: dict[str, Any], report: Report) -> None:
-    if store := application["stores"].get("postgresql"):
-        own = setting(stores={store["names"][0]: "none"})
-        for problem in application_settings.problems([application]):
-            report.problem(problem, f"Fix this, or run the container with {own}.")
+    redis = redis_instances([application], maxmemory_bytes=2**30)  # any valid default will do
+    for kind, problems in (("postgresql", application_settings.problems([application])), ("redis", redis["problems"])):
+        for problem in problems:
+            name = application["stores"][kind]["names"][0]
+            remedy = f"Follow that advice, or run the container with {setting(stores={name: 'none'})}."
+            report.problem(problem, remedy, f"service {name}")
 
 
 def collisions(applications: list[dict[str, Any]]) -> list[Problem]:

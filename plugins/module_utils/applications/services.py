@@ -128,6 +128,8 @@ def plan(
         "pinned_volumes": mounted.pinned,
         "swarm": swarm,
     }
+    targets = [each["target"] for each in (*mounted.files, *mounted.swarm, *swarm["secrets"], *swarm["configs"])]
+    mounts.check_mount_points(service, mounted.files, targets)
     route = service.settings.get("routes", {}).get(service.name)
     if mode == "job" and route:
         service.problem("ports", "A job cannot have a route.", "Remove it from routes.")
@@ -138,6 +140,8 @@ def plan(
     except ValueError as error:
         service.problem("ports", str(error), "Fix the service's entry in routes or scaling.")
         return result
+    if scaling and not swarm["limits"]["cpus"] and any(metric["type"] == "cpu" for metric in scaling["metrics"]):
+        service.problem("cpus", "The metric cpu is a percentage of the CPU limit, which is not set.", "Set cpus.")
     swarm["labels"].update(labels.service)
     swarm["container_labels"].update(labels.container)
     swarm["ports"] = labels.ports

@@ -28,6 +28,7 @@ IMAGES = {
 SERVER_COMMANDS = ("redis-server", "postgres", "rabbitmq-server", "serve", "neo4j", "./qdrant")
 PORT_VARIABLES = {"postgresql": "PGPORT", "rabbitmq": "RABBITMQ_NODE_PORT", "qdrant": "QDRANT__SERVICE__HTTP_PORT"}
 INIT_DIRECTORY = "/docker-entrypoint-initdb.d"
+UNUSED_KEYS = ("volumes", "ports", "command", "entrypoint", "build", "configs")
 FIRST_REDIS_PORT = 16400
 
 
@@ -150,14 +151,11 @@ def store(service: Service, kind: str, slot: int, key: str, directories: Directo
         )
     elif kind == "neo4j":
         user, _, password = variable(service, "NEO4J_AUTH", "neo4j/neo4j", directories).partition("/")
-        result.update(client_user=user if password else "", client_password=password)
+        result.update(client_user=user, client_password=password)
     elif kind == "qdrant":
         result["grpc_port"] = 6334
-    if service.keys:
-        service.warn(
-            f"is replaced by the platform's {kind}. Its volumes, published ports and server settings are not used, "
-            "and its data is not copied."
-        )
+    if unused := [name for name in UNUSED_KEYS if service.get(name) and (name, kind) != ("command", "redis")]:
+        service.warn(f"is replaced by the platform's {kind}, without its data. Unused keys: {', '.join(unused)}.")
     return result
 
 

@@ -70,7 +70,7 @@ def healthcheck(service: Service) -> dict[str, Any]:
     if given and not given.get("test"):
         service.reject("healthcheck", "The health check has no test.", "Add the image's test.")
     result = {key: given[key] for key in ("test", "retries") if key in given}
-    timings = [key for key in ("interval", "timeout", "start_period") if key in given]
+    timings = [key for key in ("interval", "timeout", "start_period", "start_interval") if key in given]
     return {**result, **{f"{key}_seconds": seconds(given[key]) for key in timings}}
 
 

@@ -6,6 +6,7 @@ from ..common.problems import Problem, merged
 from . import (
     access,
     accounts,
+    applications,
     artifacts,
     availability,
     capacity,
@@ -42,6 +43,7 @@ RULES = (
     *clients.RULES,
     *inference.RULES,
     *collisions.RULES,
+    *applications.RULES,
 )
 
 

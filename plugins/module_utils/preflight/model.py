@@ -8,6 +8,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Any
 
+from ..common.problems import Problem
+
 REQUIRED_GROUPS = ("consul_servers", "rabbitmq", "redis", "postgresql")
 
 #: Shared variables (CONTRIBUTING.md); the roles' own defaults add to them.
@@ -29,6 +31,8 @@ PLATFORM_VARIABLES = (
     "platform_download_no_proxy",
     "platform_api_key_file",
     "platform_identity_keys",
+    "platform_applications_key",
+    "platform_applications_subnet",
     "platform_high_availability",
     "platform_shared_hosts",
     "platform_smoke_test",
@@ -106,6 +110,7 @@ class Host:
     facts: dict[str, Any] = field(default_factory=dict)  # from the cache, if any
     login: str = ""  # whom Ansible logs in as, if a setting says it
     pipelining: bool = True  # modules reach the host without a file there
+    applications: Any = None  # not in `values`, because the rules about secrets do not apply to an application's own
 
     def get(self, name: str, default: Any = None) -> Any:
         if name in self.values:
@@ -158,6 +163,8 @@ class Inventory:
     variable_files: dict[str, str] = field(
         default_factory=dict
     )  # in a folder group_vars or host_vars -> the name that it is for
+    applications: list[dict[str, Any]] = field(default_factory=list)  # the plan, with placeholder passwords
+    application_problems: list[Problem] = field(default_factory=list)
 
     def setting(self, name: str) -> Any:
         value = self.settings.get(name)

@@ -10,7 +10,8 @@ from fnmatch import fnmatchcase
 from typing import Any
 
 from ..common.problems import Problem, nearest, version_tuple
-from ..gateway.routes import examine
+from ..gateway import applications as application_routes
+from ..gateway.routes import WrongTable
 from ..partitions.ranges import Refused, declared
 from ..workers import celery_plan
 from ..workers.autoscaler_rules import WORKERS, ServiceRules, WrongRules, parse_rules, parse_worker_rules
@@ -581,9 +582,14 @@ def gateway_table(inventory: Inventory) -> list[Problem]:
             continue
         if not examined and (concern := _about_callers(inventory, isinstance(table, dict) and table.get("consumers"))):
             problems.append(Problem(concern[0], host.where("gateway_routes"), concern[1], (host.name,), warning=True))
-        key = repr(table)
+        key = repr((table, host.applications))
         if key not in examined:
-            examined[key] = [(found.what, found.where, found.remedy) for found in examine(table)[1]]
+            fabio = [{"platform_address": member.address} for member in inventory.members("fabio")]
+            try:
+                application_routes.read(table, host.applications, fabio)
+                examined[key] = []
+            except WrongTable as wrong:
+                examined[key] = [(found.what, found.where, found.remedy) for found in wrong.problems]
         for what, where, remedy in examined[key]:
             place = f"{where} ({host.origins['gateway_routes']})" if "gateway_routes" in host.origins else where
             problems.append(Problem(what, f"variable {place}", remedy, (host.name,)))

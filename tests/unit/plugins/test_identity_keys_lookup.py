@@ -8,7 +8,7 @@ import pytest
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
-from ansible_collections.sutazai.platform.plugins.lookup import identity_keys
+from ansible_collections.sutazai.platform.plugins.plugin_utils.stored_keys import stored
 
 
 def keys(**variables):
@@ -31,7 +31,8 @@ def test_invalid_keys_are_rejected_without_being_shown(tmp_path, wrong):
 
 def test_parallel_runs_create_one_private_key(tmp_path):
     with ThreadPoolExecutor(8) as pool:
-        (key,) = {pool_key for (pool_key,) in pool.map(identity_keys.stored, [str(tmp_path)] * 8, [False] * 8)}
+        runs = [pool.submit(stored, str(tmp_path), "identity.keys", "platform_identity_keys", False) for _ in range(8)]
+        (key,) = {run.result()[0] for run in runs}
     assert keys(platform_state_directory=str(tmp_path)) == [key]
     assert [(path.name, path.stat().st_mode & 0o777) for path in tmp_path.iterdir()] == [("identity.keys", 0o600)]
 

@@ -1,0 +1,117 @@
+"""Rules about the variable `applications`. The action plugin builds the plan, because that runs Docker Compose."""
+
+from __future__ import annotations
+
+import ipaddress
+from collections.abc import Iterator
+from typing import Any
+
+from ..applications.plan import DEFAULT_SUBNET
+from ..applications.report import setting
+from ..applications.stores import GROUPS
+from ..common.problems import Problem
+from .model import Host, Inventory
+
+KEY, SUBNET = "platform_applications_key", "platform_applications_subnet"
+SERVING_GROUPS = ("agents", "swarm_managers", "gateways", "load_balancers", "monitoring", *GROUPS.values())
+DOCKER_NETWORKS = ("172.17.0.0/16", "172.18.0.0/16")
+
+
+def serves_applications(host: Host) -> bool:
+    return any(group in SERVING_GROUPS for group in host.groups)
+
+
+def source(inventory: Inventory) -> Host | None:
+    """The host from whose variables the plan is built."""
+    return next((host for host in inventory.hosts.values() if host.applications), None)
+
+
+def plan(inventory: Inventory) -> list[Problem]:
+    return inventory.application_problems + [
+        Problem(warning, f"application {application['name']}", "See docs/compose.md.", warning=True)
+        for application in inventory.applications
+        for warning in application["warnings"]
+    ]
+
+
+def same_everywhere(inventory: Inventory) -> list[Problem]:
+    """Each host builds the plan from its own variables, so a difference would give it other networks or passwords."""
+    if not (first := source(inventory)):
+        return []
+
+    def values(host: Host) -> dict[str, Any]:
+        return {"applications": host.applications, KEY: host.get(KEY), SUBNET: host.get(SUBNET)}
+
+    return [
+        Problem(
+            f"{name} differs from its value on {first.name}.",
+            host.where(name),
+            "Set it in group_vars/all.",
+            (host.name,),
+        )
+        for host in filter(serves_applications, inventory.hosts.values())
+        for name, value in values(host).items()
+        if name not in host.failed and value != values(first)[name]
+    ]
+
+
+def key(inventory: Inventory) -> list[Problem]:
+    if not (host := source(inventory)) or (value := host.get(KEY)) is None:
+        return []
+    if isinstance(value, str) and len(value) >= 32 and all("!" <= character <= "~" for character in value):
+        return []
+    what = f"{KEY} is not a string of at least 32 ASCII characters without spaces."
+    return [Problem(what, host.where(KEY), "Generate a key with openssl rand -hex 32.")]
+
+
+def other_networks(host: Host) -> Iterator[tuple[str, Any]]:
+    yield "platform_subnet", host.get("platform_subnet")
+    yield "platform_address", host.address
+    yield from (("Docker's own networks", network) for network in DOCKER_NETWORKS)
+    for name in ("docker_address_pools", "swarm_address_pools"):
+        pools = host.get(name)
+        for pool in pools if isinstance(pools, list) else []:
+            yield name, pool.get("base") if isinstance(pool, dict) else pool
+
+
+def overlap(one: Any, other: Any) -> bool:
+    try:
+        return ipaddress.IPv4Network(str(one)).overlaps(ipaddress.IPv4Network(str(other), strict=False))
+    except ValueError:  # other rules report invalid networks
+        return False
+
+
+def subnet(inventory: Inventory) -> list[Problem]:
+    if not (first := source(inventory)):
+        return []
+    own = first.get(SUBNET) or DEFAULT_SUBNET
+    return [
+        Problem(
+            f"The applications' subnet {own} overlaps {name}.",
+            host.where(SUBNET),
+            f"Set {SUBNET} to an unused /15, such as 10.252.0.0/15.",
+            (host.name,),
+        )
+        for host in inventory.hosts.values()
+        for name, network in other_networks(host)
+        if overlap(own, network)
+    ]
+
+
+def neo4j_login(inventory: Inventory) -> list[Problem]:
+    """The proxy passes a client's login to the platform's Neo4j unchanged."""
+    return [
+        Problem(
+            "The login in NEO4J_AUTH is not the user neo4j with the platform's neo4j_password.",
+            f"application {application['name']}, service {store['names'][0]}, key environment",
+            "Give NEO4J_AUTH and the clients that password through variables, or run the container with "
+            f"{setting(stores={store['names'][0]: 'none'})}.",
+        )
+        for application in inventory.applications
+        if (store := application["stores"].get("neo4j"))
+        for host in inventory.members("neo4j")[:1]
+        if (store["client_user"], store["client_password"]) != ("neo4j", str(host.get("neo4j_password")))
+    ]
+
+
+RULES = (plan, same_everywhere, key, subnet, neo4j_login)

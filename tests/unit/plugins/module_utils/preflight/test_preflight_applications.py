@@ -1,0 +1,56 @@
+"""Preflight's rules about the variable `applications`."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.sutazai.platform.plugins.module_utils.preflight import applications
+from ansible_collections.sutazai.platform.plugins.module_utils.preflight.model import Host, Inventory
+
+from tests.unit.plugins.module_utils.preflight.test_preflight_messages import run, sound, swarm
+
+ABSENT = [{"name": "shop", "state": "absent"}]
+
+
+def test_the_inventory_check_covers_applications(tmp_path):
+    files = sound()
+    swarm()(files)
+    files.variables.update(
+        applications=[*ABSENT, {"name": "blog"}],
+        platform_applications_key="0123456789abcdef" * 2,
+        platform_applications_subnet="172.24.0.0/15",
+    )
+    problems, _warnings = run(files, tmp_path)
+    assert [problem.what for problem in problems] == [
+        "The application has no services.",
+        "The applications' subnet 172.24.0.0/15 overlaps swarm_address_pools.",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("values", "other", "expected"),
+    [
+        ({}, ABSENT, []),
+        ({}, None, ["applications differs from its value on one."]),
+        ({"platform_subnet": "172.29.1.0/24"}, ABSENT, ["overlaps platform_subnet"]),
+        ({applications.KEY: "short"}, ABSENT, [f"{applications.KEY} differs", "at least 32"]),
+    ],
+)
+def test_shared_settings_must_be_valid_and_the_same_on_all_hosts(values, other, expected):
+    hosts = [
+        Host("one", ("agents",), values=values, applications=ABSENT),
+        Host("two", ("redis", "postgresql"), applications=other),
+    ]
+    inventory = Inventory({host.name: host for host in hosts})
+    problems = [problem for rule in applications.RULES for problem in rule(inventory)]
+    assert all(phrase in problem.what for phrase, problem in zip(expected, problems, strict=True))
+
+
+@pytest.mark.parametrize(("password", "count"), [("the platform's", 0), ("its own", 1)])
+def test_the_neo4j_login_must_be_the_platforms(password, count):
+    store = {"names": ["graph"], "client_user": "neo4j", "client_password": password}
+    inventory = Inventory(
+        {"host": Host("host", values={"neo4j_password": "the platform's"})},
+        {"neo4j": ["host"]},
+        applications=[{"name": "shop", "stores": {"neo4j": store}}],
+    )
+    assert len(applications.neo4j_login(inventory)) == count

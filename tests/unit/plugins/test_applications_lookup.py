@@ -1,0 +1,212 @@
+"""The plan of the applications, built with the real Docker Compose."""
+
+from __future__ import annotations
+
+import os
+import shutil
+from pathlib import Path
+
+import pytest
+import yaml
+from ansible.errors import AnsibleError
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar, trust_as_template
+from ansible_collections.sutazai.platform.plugins.module_utils.applications import compose
+from ansible_collections.sutazai.platform.plugins.modules.swarm_service import ARGUMENTS
+
+SAMPLE = Path(__file__).resolve().parents[2] / "e2e/applications"
+GROUPS = {name: ["host"] for name in ("agents", "application_redis", "postgresql", "rabbitmq", "ollama", "qdrant")}
+needs_compose = pytest.mark.skipif(
+    not compose.find_command(os.environ.get("PATH")), reason="Docker Compose 2 is not installed"
+)
+
+
+@pytest.fixture
+def query(tmp_path):
+    def run(*applications, terms="", **variables):
+        variables = {
+            "applications": list(applications),
+            "groups": GROUPS,
+            "ansible_inventory_sources": [str(tmp_path)],
+            "platform_state_directory": str(tmp_path / "state"),
+            **variables,
+        }
+        expression = f"{{{{ query('sutazai.platform.applications'{terms}) }}}}"
+        return Templar(DataLoader(), variables).template(trust_as_template(expression))
+
+    return run
+
+
+def shop(text: str, **settings):
+    return {"name": "shop", **yaml.safe_load(text), **settings}
+
+
+def by_name(application):
+    return {service["name"]: service for service in application["services"]}
+
+
+def error(query, *applications, **variables) -> str:
+    with pytest.raises(AnsibleError) as raised:
+        query(*applications, **variables)
+    return str(raised.value)
+
+
+def write(directory: Path, files: dict[str, str]) -> None:
+    for name, text in files.items():
+        (directory / name).parent.mkdir(parents=True, exist_ok=True)
+        (directory / name).write_text(text)
+
+
+def test_no_applications_need_neither_compose_nor_a_key(query, tmp_path, monkeypatch):
+    monkeypatch.setenv("PATH", "")
+    assert query() == []
+    assert not list(tmp_path.iterdir())
+    assert "Docker Compose 2 or later is not installed" in error(query, shop("services: {api: {image: a}}"))
+
+
+def test_an_absent_application_has_only_its_network(query, tmp_path):
+    (found,) = query({"name": "shop", "state": "absent", "slot": 17}, terms=", 'stores'", ansible_check_mode=True)
+    assert (found["network"]["gateway"], found["network"]["overlay_subnet"]) == ("172.28.68.1", "172.28.70.0/23")
+    assert found["stores"] == {} and "services" not in found
+    assert not (tmp_path / "state").exists()
+
+
+def test_invalid_settings_and_collisions_are_reported_together(query):
+    absent = [{"name": name, "state": "absent", "slot": 3} for name in ("one", "two", "one")]
+    text = error(query, *absent, {"name": "Shop", "exlude": [], "variables": ["hidden"], "slot": True})
+    for phrase in ("same slot, 3", "same name, one", "name is missing or not valid", "Use exclude", "Set slot to"):
+        assert phrase in text
+    assert "value of variables" in text and "hidden" not in text
+
+
+@needs_compose
+def test_the_sample_application_becomes_stores_a_job_and_services(query, tmp_path):
+    shutil.copytree(SAMPLE, tmp_path / "files")
+    entry = {"compose_file": "files/compose.yml", "variables": {"PYTHON_IMAGE": "python", "DB_PASSWORD": "a$b"}}
+    first, second = query({"name": "shop", **entry}, {"name": "my-blog", **entry})
+    database = first["stores"]["postgresql"]
+    assert set(first["stores"]) == {"postgresql", "redis", "rabbitmq", "ollama"}
+    assert (database["client_user"], database["client_password"], database["client_database"]) == (
+        "acme",
+        "a$b",
+        "acme",
+    )
+    assert database["init_files"] == [str(tmp_path / "files/init.sql")]
+    assert second["stores"]["postgresql"]["user"] == "app_my_blog"
+    passwords = [
+        store["password"] for each in (first, second) for store in each["stores"].values() if "password" in store
+    ]
+    assert len(set(passwords)) == 6
+
+    api, migrate, planner = (by_name(first)[name] for name in ("api", "migrate", "planner"))
+    assert (api["depends_on"], api["route"], migrate["swarm"]["mode"]) == (["migrate"], "/apps/shop/api/", "job")
+    assert api["swarm"]["environment"]["PRICE_FORMAT"] == "$%.2f {{ as it is }}"
+    assert api["swarm"]["networks"][0]["aliases"] == ["api", "shop-backend"]
+    assert f"{first['network']['gateway']} postgres" in api["swarm"]["extra_hosts"]
+    assert api["swarm"]["update"] == {"order": "start-first", "failure_action": "rollback", "delay_seconds": 5}
+    assert "sutazai.singleton" not in api["swarm"]["labels"]
+    assert (planner["swarm"]["update"]["order"], planner["swarm"]["labels"]["sutazai.singleton"]) == (
+        "stop-first",
+        "true",
+    )
+    assert planner["files"] == [{"source": str(tmp_path / "files/agent"), "target": "/app"}]
+    assert planner["pinned_volumes"] == ["shop_scratch"]
+    assert any("shop_scratch is a single point of failure" in warning for warning in first["warnings"])
+
+
+@needs_compose
+def test_mapped_keys_become_valid_options_of_swarm_service(query, tmp_path):
+    write(tmp_path, {"token": "from a $$file", ".env": "KEY='from a $variable'"})
+    write(tmp_path, {"compose.yml": "secrets: {a: {file: token}, b: {environment: KEY}}"})
+    text = """
+    volumes: {nfs: {name: blog_data, driver_opts: {type: nfs, o: addr=192.0.2.1, device: ":/x"}}}
+    scaling: {api: {min_replicas: 2, max_replicas: 4, metrics: [{type: cpu, target: 50, scale_up_threshold: 70, scale_down_threshold: 30}]}}
+    allow: {host_paths: [/proc], docker_socket: [api], privileged: [api]}
+    ignore: {api: [pid, "volumes:/unwanted"]}
+    stores: {models: ollama}
+    services:
+      api:
+        {image: a, entrypoint: [], command: run it, restart: "no", pid: host, cpus: 0.5, mem_limit: 1g, shm_size: 1m, gpus: all,
+         privileged: true, use_api_socket: true, secrets: [a, {source: b, mode: "0400", uid: "7"}], ulimits: {memlock: -1},
+         healthcheck: {test: "true", interval: 1m30s, timeout: 500ms}, environment: [UNSET], ports: ["127.0.0.1:80:80"],
+         volumes: ["nfs:/data", "/proc/1:/host:ro", "/etc:/unwanted"], hostname: own, group_add: [4], sysctls: {a.b: 1}}
+    """
+    (found,) = query(shop(text, compose_file="compose.yml"))
+    (api,) = found["services"]
+    swarm = api["swarm"]
+    assert ArgumentSpecValidator(ARGUMENTS).validate(swarm).error_messages == []
+    assert (swarm["command"], swarm["args"], swarm["environment"]) == (["run", "it"], [], {})
+    assert (swarm["replicas"], swarm["initial_replicas"], swarm["restart_policy"]["condition"]) == (-1, 2, "any")
+    assert (swarm["limits"], swarm["generic_resources"]) == ({"cpus": 0.5, "memory_bytes": 2**30}, {"GPU": 1})
+    assert (swarm["healthcheck"]["interval_seconds"], swarm["healthcheck"]["timeout_seconds"]) == (90, 0.5)
+    assert [(each["content"], each["mode"], each["uid"]) for each in swarm["secrets"]] == [
+        ("from a $$file", "0444", 0),
+        ("from a $variable", "0400", 7),
+    ]
+    sources = {each.get("source") for each in swarm["mounts"]}
+    assert sources == {"shop_nfs", "/proc/1", "/var/run/docker.sock", None}
+    assert (api["pinned_volumes"], api["route"], found["stores"]["ollama"]["names"]) == ([], "", ["models"])
+
+
+@needs_compose
+def test_one_message_names_every_service_and_key(query, tmp_path, monkeypatch):
+    monkeypatch.setenv("FROM_SHELL", "leaked")
+    write(tmp_path, {"data/x": "1", "code/main.py": "1", "state/ca.key": "1"})
+    (tmp_path / "link").symlink_to("/etc")
+    text = """
+    services:
+      janitor: {image: a, privileged: true, pid: host, volumes: ["/run/docker.sock:/socket", "/proc:/proc2:ro"]}
+      router: {image: a, cap_add: [NET_ADMIN], labels: {sutazai.service: ai-agent}, environment: {A: "${FROM_SHELL}"}}
+      writer: {image: a, volumes: ["./data:/in", "./missing:/out", "./code:/app", /app/cache]}
+      copier: {image: a, volumes: [".:/all:ro", "./link:/link:ro"], build: {context: ./code, network: host}}
+      first: {image: a, depends_on: [second, nowhere]}
+      second: {image: a, depends_on: [first], deploy: {update_config: {order: start-first}}}
+      graph: {image: "neo4j:5"}
+      vectors: {image: docker.io/qdrant/qdrant}
+      pull: {image: ollama/ollama, entrypoint: sh}
+      cache: {image: redis, command: redis-server /etc/redis.conf}
+      queue: {image: redis}
+    routes: {typo: true}
+    """
+    found = error(query, shop(text))
+    keys = {
+        "janitor": ["privileged", "pid", "volumes:/socket", "volumes:/proc2"],
+        "router": ["cap_add", "labels"],
+        "writer": ["volumes:/in", "volumes:/out", "volumes:/app/cache"],
+        "copier": ["volumes:/all", "volumes:/link", "build", "build.network"],
+        "first": ["depends_on"],
+        "second": ["deploy.update_config.order"],
+        **{name: ["image"] for name in ("graph", "vectors", "pull", "queue")},
+    }
+    assert [(name, key) for name in keys for key in keys[name] if f"service {name}, key {key}\n" not in found] == []
+    for phrase in (
+        "no value: FROM_SHELL",
+        "has a cycle",
+        "group neo4j has no hosts",
+        "routes names typo",
+        "Redis command",
+    ):
+        assert phrase in found
+    assert "`allow: {shared_stores: [qdrant]}`" in found and "`ignore: {janitor: [pid]}`" in found
+
+
+@needs_compose
+def test_source_is_not_mistaken_for_data_and_a_build_is_shared(query, tmp_path):
+    write(tmp_path, {"data-pipeline/Dockerfile": "FROM a", "data/x": "1"})
+    text = """
+    services:
+      api: {image: own, build: ./data-pipeline, volumes: ["./data-pipeline:/app", "./data:/data:ro"]}
+      indexer: {image: own}
+    """
+    api, indexer = query(shop(text))[0]["services"]
+    assert [each["target"] for each in api["files"]] == ["/app", "/data"]
+    assert indexer["build"] == api["build"] and api["build"]["context"] == str(tmp_path / "data-pipeline")
+
+
+@needs_compose
+@pytest.mark.parametrize("files", [{".env": 'A="hidden'}, {".env": "A hidden!"}, {"compose.yml": "x-a: ${hidden"}])
+def test_a_syntax_error_shows_no_value(query, tmp_path, files):
+    write(tmp_path, {"compose.yml": "services: {api: {image: a}}", **files})
+    text = error(query, {"name": "shop", "compose_file": "compose.yml"})
+    assert "Docker Compose rejects" in text and "hidden" not in text
