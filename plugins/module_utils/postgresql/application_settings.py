@@ -64,6 +64,16 @@ def _init_files(application: Application) -> list[Path]:
     return [path for path in paths if path.name not in skipped]
 
 
+def _scripts(application: Application) -> list[tuple[str, str]]:
+    """Each init file's name and text. The names must differ, because a completed script is recorded by its name."""
+    paths = _init_files(application)
+    names = [path.name for path in paths]
+    return [
+        (path.name if names.count(path.name) == 1 else f"{path.name} ({number})", path.read_text(encoding="utf-8-sig"))
+        for number, path in enumerate(paths, 1)
+    ]
+
+
 def _script_problem(path: Path) -> str:
     if path.suffix != ".sql":
         return "is not a .sql file"
@@ -147,7 +157,7 @@ def databases(applications: Sequence[Application], max_connections: int) -> list
     ]
     for application in _with_database(applications):
         store = application["stores"]["postgresql"]
-        scripts = [(path.name, path.read_text(encoding="utf-8-sig")) for path in _init_files(application)]
+        scripts = _scripts(application)
         extensions = [*store["extensions"], *_settings(application).get("extensions", [])]
         extensions += [extension for _name, sql in scripts for extension in extensions_in(sql)]
         result.append(

@@ -106,3 +106,12 @@ def test_the_units_are_valid_and_the_credentials_private(tmp_path: Path) -> None
 
 def test_pg_hba_has_no_new_rules_without_applications() -> None:
     assert Role("patroni", {"platform_subnet": "10.0.0.0/24"}).value("__patroni_hba_applications") == []
+
+
+def test_init_files_with_the_same_name_are_recorded_separately(tmp_path: Path) -> None:
+    paths = [tmp_path / "init.sql", tmp_path / "more" / "init.sql"]
+    for path in paths:
+        path.parent.mkdir(exist_ok=True)
+        path.write_text("SELECT 1;")
+    (database,) = databases([application(init_files=paths)], 100)
+    assert [script["name"] for script in database["scripts"]] == ["init.sql (1)", "init.sql (2)"]
