@@ -20,6 +20,9 @@ failover_rabbitmq_password: "{{ rabbitmq_application_password }}"
 failover_power_off_command: [docker, kill, "{{ lab_name }}-{{ inventory_hostname_short }}"]
 failover_power_on_command: [docker, start, "{{ lab_name }}-{{ inventory_hostname_short }}"]
 
+# Containers cannot load the kernel's IPsec modules.
+application_network_encrypted: false
+
 # The lab builds Consul 1.14, and PyPI has Envoy from 1.36 on.
 envoy_ignore_compatibility: true
 

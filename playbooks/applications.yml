@@ -13,18 +13,22 @@
       changed_when: false # a group in memory
       tags: always
 
-- name: Deploy the applications' Redis servers
-  hosts: &redis "{{ 'applications_on_application_redis' | sutazai.platform.existing_groups(groups) }}"
+- name: Check the applications' networks before any store changes
+  hosts: &nodes "{{ ['applications_on_swarm_managers', 'applications_on_agents'] | sutazai.platform.existing_groups(groups) }}"
   become: true
+  gather_facts: false
   any_errors_fatal: true
-  roles:
-    - role: sutazai.platform.application_redis
-      tags: &redis_tags [applications, application_redis]
+  tasks:
+    - name: Compare the deployed networks with the inventory
+      ansible.builtin.include_role:
+        name: sutazai.platform.application_network
+        tasks_from: preflight
+        apply: {tags: &network [applications, application_network]}
+      tags: *network
 
-- name: Verify the applications' Redis servers
-  ansible.builtin.import_playbook: parts/verify.yml
-  vars: {verify_role: application_redis, verify_hosts: *redis}
-  tags: *redis_tags
+- name: Deploy the applications' Redis servers
+  ansible.builtin.import_playbook: parts/converge.yml
+  vars: {converge_role: application_redis, converge_layer: applications, converge_group: applications_on_application_redis}
 
 - name: Create the applications' databases
   hosts: "{{ 'applications_on_postgresql' | sutazai.platform.existing_groups(groups) }}"
@@ -51,12 +55,12 @@
       tags: *proxy
 
 - name: Deploy the applications to the Swarm
-  hosts: &nodes "{{ ['applications_on_swarm_managers', 'applications_on_agents'] | sutazai.platform.existing_groups(groups) }}"
+  hosts: *nodes
   become: true
   any_errors_fatal: true # a service must not start while one node lacks its files or its isolation
   roles:
     - role: sutazai.platform.application_network
-      tags: &network [applications, application_network]
+      tags: *network
     - role: sutazai.platform.application_proxy
       tags: *proxy
     - role: sutazai.platform.application_postgresql

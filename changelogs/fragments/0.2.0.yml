@@ -12,6 +12,7 @@ major_changes:
   - The playbooks in ``playbooks/migrate/`` move PostgreSQL, Redis, RabbitMQ and traffic from an existing platform, with a rollback.
   - The new role ``firewall`` generates default-deny nftables rules from the inventory. New inventories enable it; existing ones set ``firewall_enabled``.
   - POST ``/v1/erasures`` removes the texts of a tenant, an agent or a task from Redis, the history, the agents' memory and the dead letters.
+  - The variable ``applications`` runs the services of Compose files in the Swarm, with the platform's stores under their usual names.
 minor_changes:
   - Agents and load balancers write an audit line for each request.
   - Each partition has backlog queues, so that one tenant's tasks do not delay another's. Tasks are ordered by tenant and agent.
