@@ -55,7 +55,8 @@
                  + (['--since=' ~ since] if since is defined else []) + [application ~ '_' ~ service] }}
           register: __logs
           check_mode: false
-          changed_when: false
+          changed_when: false # only reads
+          # Partial logs are printed first. A later task then fails.
           failed_when: __logs.rc != 0 and __logs.stdout | length == 0 and __logs.stderr_lines | select('match', '[0-9]{4}-') | length == 0
 
         - name: Print the log lines

@@ -95,7 +95,8 @@ class Deployment:
 
     def _labelled(self, prepared: Sequence[str]) -> list[Json]:
         """The nodes as they will be when the prepared ones have their label."""
-        ready = {node.address: node.id for node in map(node_of, self.cluster.nodes) if node.state == "ready"}
+        members = [node_of(dict(node)) for node in self.cluster.nodes]
+        ready = {node.address: node.id for node in members if node.state == "ready"}
         ids = {ready[address] for address in prepared if address in ready}
         if prepared and not ids and not self.check_mode:
             raise ServiceError(
