@@ -197,17 +197,6 @@ def mounts(service: Service, directories: Directories) -> Mounts:
     return result
 
 
-def check_mount_points(service: Service, files: list[dict[str, str]], targets: list[str]) -> None:
-    """Docker cannot create a mount point inside a read-only mount."""
-    for target in map(Path, targets):
-        parents = [each for each in map(Path, targets) if each in target.parents]
-        closest = max(parents, key=lambda parent: len(parent.parts), default=None)
-        for each in files:
-            if Path(each["target"]) == closest and not (point := each["source"] / target.relative_to(closest)).exists():
-                why = f"The mount at {target} needs a mount point in the read-only copy at {closest}."
-                service.reject(f"volumes:{target}", why, f"Create {point}, as an empty directory or file.")
-
-
 def content(service: Service, kind: str, name: str, directories: Directories) -> str:
     declared = service.project.get(kind, {}).get(name) or {}
     text, path = declared.get("content", ""), declared.get("file")

@@ -199,7 +199,7 @@ def build(entries: Any, platform: Platform) -> tuple[list[dict[str, Any]], list[
                 "delete_data": entry.get("delete_data", False),
                 "slot": slot,
                 "settings": entry,
-                "warnings": report.warnings,
+                "warnings": [],
                 "network": network(name, slot, subnet),
                 "image_archives": [],
                 "stores": {},
@@ -212,6 +212,7 @@ def build(entries: Any, platform: Platform) -> tuple[list[dict[str, Any]], list[
                     check_store_settings(application, report)
                 except OSError as error:
                     report.problem(f"Cannot read {error.filename}: {error.strerror}.", "Fix its permissions.")
+            application["warnings"] = report.all_warnings()
         problems += report.problems
     if applications and not platform.groups.get("agents"):
         problems.append(Problem("Applications run on the group agents, which is empty.", "group agents", "Add hosts."))

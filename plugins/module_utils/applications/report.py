@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..common.problems import Problem
+from ..common.problems import Problem, name_list
 
 
 def setting(**values: Any) -> str:
@@ -22,6 +22,13 @@ class Report:
     application: str
     problems: list[Problem] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
+    service_warnings: dict[str, list[str]] = field(default_factory=dict)  # text -> services
+
+    def all_warnings(self) -> list[str]:
+        return self.warnings + [
+            f"{'Each of the services' if len(names) > 1 else 'Service'} {name_list(names)} {text}"
+            for text, names in self.service_warnings.items()
+        ]
 
     def problem(self, what: str, remedy: str, place: str = "") -> None:
         where = f"application {self.application}" + (f", {place}" if place else "")
@@ -56,4 +63,4 @@ class Service:
         self.report.problem(why, remedy, f"service {self.name}, key {key}")
 
     def warn(self, text: str) -> None:
-        self.report.warnings.append(f"Service {self.name} {text}")
+        self.report.service_warnings.setdefault(text, []).append(self.name)

@@ -128,8 +128,6 @@ def plan(
         "pinned_volumes": mounted.pinned,
         "swarm": swarm,
     }
-    targets = [each["target"] for each in (*mounted.files, *mounted.swarm, *swarm["secrets"], *swarm["configs"])]
-    mounts.check_mount_points(service, mounted.files, targets)
     route = service.settings.get("routes", {}).get(service.name)
     if mode == "job" and route:
         service.problem("ports", "A job cannot have a route.", "Remove it from routes.")

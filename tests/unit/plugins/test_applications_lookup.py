@@ -127,10 +127,11 @@ def test_mapped_keys_become_valid_options_of_swarm_service(query, tmp_path):
     stores: {models: ollama}
     services:
       api:
-        {image: a, entrypoint: [], command: run it, restart: "no", pid: host, cpus: 0.5, mem_limit: 1g, shm_size: 1m, gpus: all,
-         privileged: true, use_api_socket: true, secrets: [a, {source: b, mode: "0400", uid: "7"}], ulimits: {memlock: -1},
+        {image: a, entrypoint: [], command: run it, restart: "no", pid: host, cpus: 0.5, mem_limit: 1g, shm_size: 1m,
+         deploy: {resources: {reservations: {devices: [{capabilities: [gpu]}]}}},
+         privileged: true, secrets: [a, {source: b, mode: 0400, uid: "7"}], ulimits: {memlock: -1},
          healthcheck: {test: "true", interval: 1m30s, timeout: 500ms}, environment: [UNSET], ports: ["127.0.0.1:80:80"],
-         volumes: ["nfs:/data", "/proc/1:/host:ro", "/etc:/unwanted"], hostname: own, group_add: [4], sysctls: {a.b: 1}}
+         volumes: ["nfs:/data", "/proc/1:/host:ro", "/etc:/unwanted", "/var/run/docker.sock:/socket"], hostname: own, group_add: [4], sysctls: {a.b: 1}}
     """
     (found,) = query(shop(text, compose_file="compose.yml"))
     (api,) = found["services"]
@@ -158,7 +159,7 @@ def test_one_message_names_every_service_and_key(query, tmp_path, monkeypatch):
     services:
       janitor: {image: a, privileged: true, pid: host, volumes: ["/run/docker.sock:/socket", "/proc:/proc2:ro"]}
       router: {image: a, cap_add: [NET_ADMIN], labels: {sutazai.service: ai-agent}, environment: {A: "${FROM_SHELL}"}}
-      writer: {image: a, volumes: ["./data:/in", "./missing:/out", "./code:/app", /app/cache]}
+      writer: {image: a, volumes: ["./data:/in", "./missing:/out"]}
       copier: {image: a, volumes: [".:/all:ro", "./link:/link:ro"], build: {context: ./code, network: host}}
       first: {image: a, depends_on: [second, nowhere]}
       second: {image: a, depends_on: [first], deploy: {update_config: {order: start-first}}}
@@ -173,7 +174,7 @@ def test_one_message_names_every_service_and_key(query, tmp_path, monkeypatch):
     keys = {
         "janitor": ["privileged", "pid", "volumes:/socket", "volumes:/proc2"],
         "router": ["cap_add", "labels"],
-        "writer": ["volumes:/in", "volumes:/out", "volumes:/app/cache"],
+        "writer": ["volumes:/in", "volumes:/out"],
         "copier": ["volumes:/all", "volumes:/link", "build", "build.network"],
         "first": ["depends_on"],
         "second": ["deploy.update_config.order"],
