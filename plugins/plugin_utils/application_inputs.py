@@ -7,7 +7,6 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible.parsing.vault import EncryptedString
 from ansible_collections.sutazai.platform.plugins.module_utils.applications.plan import DEFAULT_SUBNET, Platform
 
 
@@ -21,7 +20,7 @@ def native(value: Any) -> Any:
         return value
     if isinstance(value, (int, float)):
         return int(value) if isinstance(value, int) else float(value)
-    return "".join(str(value)) if isinstance(value, (str, EncryptedString)) else str(value)
+    return "".join(str(value))  # joining drops Ansible's tags
 
 
 def inventory_directory(variables: Mapping[str, Any]) -> Path:

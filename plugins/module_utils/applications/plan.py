@@ -106,7 +106,7 @@ def add_contents(application: dict[str, Any], platform: Platform, report: Report
             report.problem(f"The platform does not support the top-level key {key}.", "Remove it.")
     directories = Directories(compose.project_directory(entry, inventory), inventory, platform.state_directory)
     # A name in `stores` needs no service, so that a file can use a store that another file used to start.
-    models = {name: {} for name, kind in entry.get("stores", {}).items() if kind != "none"}
+    models: dict[str, Any] = {name: {} for name, kind in entry.get("stores", {}).items() if kind != "none"}
     models.update(project.setdefault("services", {}))
     deployed, found = [], application["stores"]
     for name in sorted(set(models) - set(entry.get("exclude", [])), key=lambda name: (not models[name], name)):

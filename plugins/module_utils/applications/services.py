@@ -45,7 +45,10 @@ def routed_ports(service: Service) -> list[int]:
 
 def extra_hosts(service: Service, store_names: list[str], gateway: str) -> list[str]:
     entries = [f"{gateway} {name}" for name in store_names]
-    for entry in service.get("extra_hosts", []):
+    given = service.get("extra_hosts", [])
+    if isinstance(given, dict):  # the format of older versions of Compose
+        given = [f"{name}={address}" for name, address in given.items()]
+    for entry in given:
         name, address = re.split("[=:]", entry, maxsplit=1)
         address = address.strip("[]")
         if address == "host-gateway":

@@ -41,6 +41,12 @@ def variables(value: Any) -> bool:
     return scalars(value) and all(re.fullmatch(r"[A-Za-z_]\w*", name, re.ASCII) for name in value)
 
 
+def consents(value: Any) -> bool:
+    if not mapping_of(list_of(text))(value) or set(value) - set(CONSENTS):
+        return False
+    return all(path.startswith("/") for key in ("host_paths", "controller_paths") for path in value.get(key, []))
+
+
 def login(value: Any) -> bool:
     return mapping_of(text)(value) and set(value) == {"registry", "username", "password"}
 
@@ -62,8 +68,8 @@ KEYS: dict[str, tuple[Check, str]] = {
     "exclude": (list_of(text), "a list of service names"),
     "ignore": (mapping_of(list_of(text)), "a mapping of service names to lists of keys"),
     "allow": (
-        lambda value: mapping_of(list_of(text))(value) and set(value) <= set(CONSENTS),
-        f"a mapping with lists under {', '.join(CONSENTS)}",
+        consents,
+        f"a mapping with lists under {', '.join(CONSENTS)}. Paths must be absolute",
     ),
     "image_archives": (list_of(text), "a list of paths"),
     "registry_logins": (list_of(login), "a list of mappings with registry, username and password"),
