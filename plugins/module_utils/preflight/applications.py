@@ -11,6 +11,7 @@ from ..applications.report import setting
 from ..applications.stores import GROUPS
 from ..common.problems import Problem
 from .model import Host, Inventory
+from .variables import number
 
 KEY, SUBNET = "platform_applications_key", "platform_applications_subnet"
 SERVING_GROUPS = ("agents", "swarm_managers", "gateways", "load_balancers", "monitoring", *GROUPS.values())
@@ -114,4 +115,21 @@ def neo4j_login(inventory: Inventory) -> list[Problem]:
     ]
 
 
-RULES = (plan, same_everywhere, key, subnet, neo4j_login)
+def connections(inventory: Inventory) -> list[Problem]:
+    name = "application_postgresql_max_connections"
+    return [
+        Problem(
+            f"The applications may open {wanted:g} connections, but PostgreSQL accepts only {allowed:g} in total.",
+            host.where(name),
+            f"Lower {name}, or raise platform_postgresql_max_connections in group_vars/all.",
+            (host.name,),
+            warning=True,
+        )
+        for member in inventory.members("postgresql")[:1]
+        if (allowed := number(member, "patroni_max_connections", default=0))
+        for host in inventory.hosts.values()
+        if "application_postgresql" in host.roles and (wanted := number(host, name, default=0) or 0) >= allowed
+    ]
+
+
+RULES = (plan, same_everywhere, key, subnet, neo4j_login, connections)

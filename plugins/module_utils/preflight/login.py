@@ -6,7 +6,7 @@ from ..common.problems import Problem
 from .model import Inventory
 
 #: Roles with tasks that become neither root nor who logs in, but the system's user postgres.
-BECOMING = ("patroni", "pgbackrest", "pgbouncer")
+BECOMING = ("application_postgresql", "patroni", "pgbackrest", "pgbouncer")
 
 
 def temporary_files(inventory: Inventory) -> list[Problem]:

@@ -16,13 +16,17 @@ POSTGRESQL = {
     "platform_postgresql_port": (
         "the PostgreSQL port",
         "patroni_postgresql_port",
-        ("pgbouncer_postgresql_port", "pgbackrest_postgresql_port"),
+        ("pgbouncer_postgresql_port", "pgbackrest_postgresql_port", "application_postgresql_server_port"),
     ),
-    "platform_patroni_port": ("the Patroni port", "patroni_rest_port", ("pgbouncer_patroni_port",)),
+    "platform_patroni_port": (
+        "the Patroni port",
+        "patroni_rest_port",
+        ("pgbouncer_patroni_port", "application_postgresql_patroni_port"),
+    ),
     "platform_postgresql_superuser": (
         "the superuser",
         "patroni_superuser",
-        ("pgbouncer_postgresql_superuser", "pgbackrest_postgresql_superuser"),
+        ("pgbouncer_postgresql_superuser", "pgbackrest_postgresql_superuser", "application_postgresql_superuser"),
     ),
     "platform_postgresql_data_directory": (
         "the data directory",
@@ -32,7 +36,11 @@ POSTGRESQL = {
     "platform_postgresql_scope": ("the backup stanza", "patroni_backup_stanza", ("pgbackrest_stanza",)),
     "pgbackrest_port": ("the pgBackRest port of the database members", "pgbackrest_port", ("pgbackrest_port",)),
 }
-PROGRAMS = {"pgbouncer": "PgBouncer", "pgbackrest": "pgBackRest"}
+PROGRAMS = {
+    "pgbouncer": "PgBouncer",
+    "pgbackrest": "pgBackRest",
+    "application_postgresql": "The applications' PgBouncer",
+}
 
 #: Between groups: who connects, the group that listens, the variable that connects, and by role the one that listens.
 GATEWAY_PORTS = {
@@ -56,7 +64,13 @@ NODES = {
 }
 
 #: Addresses by a service's name in Consul, and by that name whose port it is.
-NAMED = ("agent_image", "docker_registries", "grafana_alertmanager_url", "grafana_metrics_url")
+NAMED = (
+    "agent_image",
+    "applications_registry_name",
+    "docker_registries",
+    "grafana_alertmanager_url",
+    "grafana_metrics_url",
+)
 SERVICES = {
     "alertmanager": ("monitoring", "alertmanager_port"),
     "prometheus": ("monitoring", "prometheus_port"),
@@ -78,7 +92,7 @@ def postgresql(inventory: Inventory) -> list[Problem]:
     members = inventory.members("postgresql")
     asking = [(shared, what, says, name) for shared, (what, says, names) in POSTGRESQL.items() for name in names]
     for shared, what, says, name in asking:
-        role = name.partition("_")[0]
+        role = str(owning_role(name, PROGRAMS))
         for host in inventory.hosts.values():
             member = host if "postgresql" in host.groups else next(iter(members), host)
             taken, so = host.get(name), member.get(says)

@@ -54,3 +54,11 @@ def test_the_neo4j_login_must_be_the_platforms(password, count):
         applications=[{"name": "shop", "stores": {"neo4j": store}}],
     )
     assert len(applications.neo4j_login(inventory)) == count
+
+
+@pytest.mark.parametrize(("wanted", "warnings"), [(50, []), (100, [True])])
+def test_the_applications_must_leave_connections_for_the_platform(wanted, warnings):
+    values = {"patroni_max_connections": 100, "application_postgresql_max_connections": wanted}
+    host = Host("host", roles=("application_postgresql",), values=values)
+    problems = applications.connections(Inventory({"host": host}, {"postgresql": ["host"]}))
+    assert [problem.warning for problem in problems] == warnings

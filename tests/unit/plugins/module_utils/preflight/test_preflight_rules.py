@@ -201,7 +201,11 @@ def test_every_role_that_follows_postgresqls_shared_variables_is_compared():
         for shared in roles()[1]
         if shared.startswith(("platform_postgresql_", "platform_patroni_"))
     }
-    pooled = {"patroni_max_connections", "pgbouncer_postgresql_max_connections"}
+    pooled = {
+        "patroni_max_connections",
+        "pgbouncer_postgresql_max_connections",
+        "application_postgresql_max_connections",
+    }
     assert following.pop("platform_postgresql_max_connections") == pooled
     assert following.pop("platform_postgresql_scope") == {"patroni_scope", "pgbackrest_stanza"}
     assert following == {
