@@ -28,7 +28,7 @@ def add(console: Console, settings: Settings, redis_hosts: Iterable[str]) -> Non
     if not has_compose():
         console.note("the sample applications are left out, because Docker Compose 2 is not installed")
         return
-    source, target = settings.checkout / "tests/e2e/applications", settings.inventory / "files/applications"
+    source, target = settings.checkout / "tests/e2e/applications", settings.project / "files/applications"
     shutil.copytree(source, target, ignore=shutil.ignore_patterns("__pycache__"))
     (target / "applications.yml").rename(settings.inventory / "group_vars/all/applications.yml")
     install = [sys.executable, "-m", "pip", "install", "--quiet", "--no-deps", "--no-compile", "--require-hashes"]

@@ -19,6 +19,12 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
+    - name: Check the applications and their Compose files
+      sutazai.platform.preflight_inventory:
+        print_problems: true
+      run_once: true
+      when: __preflight_inventory is not defined # site.yml has checked them
+      tags: [applications, application_services]
     - name: Compare the deployed networks with the inventory
       ansible.builtin.include_role:
         name: sutazai.platform.application_network

@@ -90,7 +90,7 @@ def responds(name: str) -> bool:
 def main() -> None:
     with tempfile.TemporaryDirectory() as scratch:
         directory = Path(scratch)
-        variables = {"PYTHON_IMAGE": "{{ lookup('sutazai.platform.agent_image') }}"}
+        variables = {"PYTHON_IMAGE": "registry.service.consul:5000/{{ lookup('sutazai.platform.agent_image') }}"}
         application = {"name": "acme", "compose_file": compose_files(directory), "variables": variables}
         runs: dict[str, Any] = {"Edge routes (`gateway`)": deploy(directory, application, "gateway.yml")}
         try:

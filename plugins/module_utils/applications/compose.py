@@ -60,7 +60,12 @@ def unescaped(value: Any) -> Any:
 
 
 def absolute(directory: Path, paths: str | list[str]) -> list[Path]:
-    return [Path(os.path.abspath(directory / os.path.expanduser(path))) for path in as_list(paths)]
+    """Relative to the inventory's directory, or to its parent: Ansible parses every file in an inventory directory."""
+    found = []
+    for path in map(os.path.expanduser, as_list(paths)):
+        base = next((each for each in (directory, directory.parent) if os.path.exists(each / path)), directory)
+        found.append(Path(os.path.abspath(base / path)))
+    return found
 
 
 def project_directory(entry: Mapping[str, Any], inventory: Path) -> Path:

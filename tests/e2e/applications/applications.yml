@@ -4,19 +4,20 @@ applications:
   - name: shop
     compose_file: files/applications/compose.yml
     variables:
-      PYTHON_IMAGE: "{{ lookup('sutazai.platform.agent_image') }}"
+      PYTHON_IMAGE: &python "registry.service.consul:5000/{{ lookup('sutazai.platform.agent_image') }}"
       DB_PASSWORD: example-only
       RELEASE: "{{ lab_shop_release | default(1) }}"
     routes:
       planner: {authentication: own}
   - name: blog
+    allow: {controller_paths: ["{{ lab_directory }}/small/files"]}
     services:
       api:
-        image: "{{ lookup('sutazai.platform.agent_image') }}"
+        image: *python
         command: python /srv/api.py
         environment: {DATABASE_URL: "postgresql://acme:example-only@postgres/acme"}
         ports: [8080]
-        volumes: ["./files/applications/api:/srv:ro"]
+        volumes: ["../files/applications/api:/srv:ro"]
       postgres:
         image: postgres:16
         environment: {POSTGRES_USER: acme, POSTGRES_PASSWORD: example-only}
