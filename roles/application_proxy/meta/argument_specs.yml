@@ -37,7 +37,7 @@ argument_specs:
         type: str
         no_log: true
       application_proxy_connections_maximum:
-        description: Maximum number of concurrent connections of all applications on a host. Further connections wait.
+        description: Maximum number of concurrent connections of all applications on a host, if its limit of open files allows. Further ones wait.
         type: int
         default: 20000
       application_proxy_status_port:
