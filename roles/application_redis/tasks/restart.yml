@@ -2,12 +2,10 @@
 - name: Read the plan
   ansible.builtin.import_tasks: plan.yml
 
-# After main.yml, only the units with changed files restart. Otherwise all do.
+# If main.yml found units with changed files, only those restart. Otherwise all do.
 - name: Restart this host's Redis servers and sentinels
   vars:
-    __application_redis_due: >-
-      {{ __application_redis_service.results | selectattr('restart_needed') | map(attribute='item') | list
-         if __application_redis_service is defined else __application_redis_server_units + __application_redis_sentinel_units }}
+    __application_redis_due: "{{ __application_redis_stale or __application_redis_server_units + __application_redis_sentinel_units }}"
     __application_redis_selected: "{{ __application_redis_due | map('split', '@') | map('last') | unique | list }}"
     __application_redis_stopping: "{{ __application_redis_due | select('in', __application_redis_server_units) | map('split', '@') | map('last') | list }}"
     __application_redis_wait_seconds: "{{ application_redis_timeout_seconds }}"
@@ -40,4 +38,4 @@
   sutazai.platform.clustered_service:
     name: application-redis
     state: restarted
-  when: __application_redis_service is not defined and __application_redis_names | length > 0
+  when: __application_redis_stale | length == 0 and __application_redis_names | length > 0

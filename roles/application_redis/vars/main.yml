@@ -17,6 +17,7 @@ __application_redis_nodes: >-
   {%- set _ = nodes.append({'name': member, 'host': hostvars[member].platform_address, 'port': __application_redis_instance.port}) -%}
   {%- endfor -%}
   {{ nodes }}
+__application_redis_stale: "{{ __application_redis_service.results | default([]) | selectattr('restart_needed') | map(attribute='item') | list }}"
 # In check mode, the applications whose units a real run would have started.
 __application_redis_not_started: >-
   {{ application_redis_members | map('extract', hostvars) | map(attribute='__application_redis_service', default={})
