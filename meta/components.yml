@@ -372,7 +372,6 @@ components:
     roles:
       application_redis:
         only_if: applications
-        memory_mb: 64
         ports:
           - {ports: [16400-16527], purpose: one Redis for each application, sources: [application_redis, application_hosts],
              tls: true, auth: host certificate and password}
@@ -401,7 +400,6 @@ components:
     roles:
       application_proxy:
         only_if: applications
-        memory_mb: 32
         ports: [{held_by: [haproxy], ports: [application_proxy_status_port]}]
         units: [sutazai-guard-applications]
         drain_steps: {drain: 46}
