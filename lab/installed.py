@@ -76,7 +76,8 @@ def ensure_inventory(console: Console, settings: Settings) -> None:
         _ansible(console, settings, "ansible-playbook", *arguments, failure="new_inventory failed.")
         if settings.size == "small":
             add_consumers(settings.inventory / "group_vars" / "gateways.yml")
-            applications.add(console, settings, HOSTS["small"])
+            if settings.applications:
+                applications.add(console, settings, HOSTS["small"])
         console.note(f"new_inventory wrote {settings.inventory.relative_to(settings.checkout)}")
     listed, containers = settings.host_files
     try:

@@ -41,6 +41,7 @@ class Settings:
     security_mirror: str = ""
     purge: bool = False
     wait: bool = False
+    applications: bool = False
     secrets: str = ""
     size: str = ""  # empty until lab.combined.sized has chosen one
 
@@ -177,5 +178,6 @@ def load(checkout: Path, environment: Mapping[str, str] = os.environ) -> Setting
         security_mirror=environment.get("LAB_DEBIAN_SECURITY_MIRROR", ""),
         secrets=environment.get("SECRETS", ""),
         purge=environment.get("PURGE", "") not in ("", "0"),
+        applications=environment.get("LAB_APPLICATIONS", "") not in ("", "0"),
         wait=environment.get("LAB_WAIT", "") not in ("", "0"),
     )

@@ -412,7 +412,7 @@ components:
     roles:
       application_postgresql:
         only_if: applications
-        units: ["sutazai-application-postgresql@*"]
+        units: ["sutazai-application-postgresql@*", pgbouncer]
         packages: [pgbouncer]
 
   - name: applications

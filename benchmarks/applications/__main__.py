@@ -1,6 +1,6 @@
 """Measure the deployment of 69 agents and a backend from Compose files.
 
-Needs the three-host lab with its sample applications (`make lab`). The run removes its application at the end.
+Needs the three-host lab with its sample applications (`make lab LAB_APPLICATIONS=1`). The run removes its application at the end.
 """
 
 from __future__ import annotations

@@ -14,6 +14,10 @@ major_changes:
   - POST ``/v1/erasures`` removes the texts of a tenant, an agent or a task from Redis, the history, the agents' memory and the dead letters.
   - The variable ``applications`` runs the services of Compose files in the Swarm, with the platform's stores under their usual names.
 minor_changes:
+  - swarm_service - new options for networks, mounts, jobs, the working directory, capabilities and generic resources.
+  - >-
+    swarm_service - a boolean in ``environment`` becomes ``true`` or ``false``, and null is omitted. Such values in ``agent_environment`` cause one rolling update.
+  - registrar - containers can have a TCP check and their own check interval.
   - Agents and load balancers write an audit line for each request.
   - Each partition has backlog queues, so that one tenant's tasks do not delay another's. Tasks are ordered by tenant and agent.
   - agent - every request has stated limits (``docs/limits.md``), and agents can have their own restricted RabbitMQ and Redis users.

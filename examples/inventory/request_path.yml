@@ -36,5 +36,6 @@ all:
       hosts:
         agent-1:
         agent-2:
+    # application_redis: optional, three hosts for the Redis servers of your own services (docs/applications.md)
     # mesh: optional, services that communicate through Envoy sidecars (docs/mesh.md)
     # redis_copier: optional, one host that migrates an existing Redis server into the cluster (docs/redis-copier.md)

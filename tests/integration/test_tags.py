@@ -38,6 +38,7 @@ INSTALLED_BY = {
 }
 #: Restarted by a play that knows both, or at once by the role itself, as nobody misses them for a moment.
 RESTARTED_BY = {
+    "application_postgresql": "application_postgresql : Start or reload",
     "docker": "Rolling restart: Docker: Restart Docker",
     "swarm": "Rolling restart: Docker: Restart Docker",
     "haproxy": "Rolling restart: load balancers: Silence alerts, release the virtual IP and restart",

@@ -1,5 +1,5 @@
 ---
-# The hosts form a Swarm. The playbook sutazai.platform.applications also sets up the stores.
+# The hosts form a Swarm, and the role application_network has run. The playbook sutazai.platform.applications also sets up the stores.
 - name: Deploy an application
   hosts: swarm_managers:agents
   become: true
@@ -10,5 +10,4 @@
         services:
           web: {image: "nginx:1.27", ports: [80]}
   roles:
-    - sutazai.platform.application_network
     - sutazai.platform.applications

@@ -2,9 +2,8 @@
 # The application `shop` of the three-host lab. Like a file for one Docker host, it starts its own stores.
 services:
   api:
-    build: &build
-      context: ./api
-      args: {BASE: "${PYTHON_IMAGE}"}
+    image: ${PYTHON_IMAGE}
+    volumes: &source ["./api:/srv:ro"]
     command: python /srv/api.py
     container_name: shop-backend
     restart: unless-stopped
@@ -18,12 +17,14 @@ services:
       postgres: {condition: service_healthy}
     deploy: {replicas: 2}
   migrate:
-    build: *build
+    image: ${PYTHON_IMAGE}
+    volumes: *source
     command: [python, /srv/migrate.py]
     environment:
       DATABASE_URL: postgresql://acme:${DB_PASSWORD}@postgres/acme
   worker:
-    build: *build
+    image: ${PYTHON_IMAGE}
+    volumes: *source
     command: python -m celery --app tasks worker --pool solo --without-gossip --without-mingle
     working_dir: /srv
     restart: always

@@ -163,7 +163,7 @@ def test_a_wrong_setting_is_named(name, value):
 
 
 def test_every_source_in_the_table_is_known():
-    known = {*components.group_roles(), *policy.VARIABLE_SOURCES, policy.AGENT_CONTAINERS}
+    known = {*components.group_roles(), *policy.VARIABLE_SOURCES, policy.AGENT_CONTAINERS, policy.APPLICATION_HOSTS}
     entries = [entry for role in components.table().roles().values() for entry in role.ports if entry.sources]
     assert {source for entry in entries for source in entry.sources if not source.endswith("_groups")} <= known
     assert all(entry.purpose for entry in entries)

@@ -62,13 +62,14 @@ def test_the_first_role_speaks_and_only_where_the_component_is():
     spoken = {
         host: [one["role"] for one in roles_with(GROUPS, "verify", host) if one["speaks"]] for host in GROUPS["all"]
     }
+    applications = ["application_network", "application_proxy", "application_postgresql", "applications"]
     assert spoken == {
         "c-1": ["firewall", "consul"],
         "pg-1": ["firewall", "patroni"],
         "backup-1": ["firewall"],
         "gw-1": ["firewall", "kong"],
-        "m-1": ["firewall", "swarm", "agent", "autoscaler"],
-        "a-1": ["firewall", "swarm", "agent", "celery", "autoscaler"],
+        "m-1": ["firewall", "swarm", "agent", *applications, "autoscaler"],
+        "a-1": ["firewall", "swarm", "agent", *applications, "celery", "autoscaler"],
         "client-1": ["firewall"],
     }
 

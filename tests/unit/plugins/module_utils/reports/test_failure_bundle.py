@@ -27,6 +27,9 @@ Nov 24 02:00:02 redis-1 systemd[1]: redis-server.service: Failed with result 'ex
 """
 
 
+APPLICATION_ROLES = ("application_network", "application_proxy", "application_postgresql")
+
+
 @pytest.mark.parametrize(
     ("role", "groups", "expected"),
     [
@@ -38,7 +41,11 @@ Nov 24 02:00:02 redis-1 systemd[1]: redis-server.service: Failed with result 'ex
         ("", ["all", "rabbitmq"], ["rabbitmq", "base", "consul"]),
         (None, [], ["base", "consul"]),
         ("fabio", [], ["fabio", "consul"]),
-        ("runtime", ["all", "agents"], ["swarm", "docker", "agent", "registrar", "celery", "autoscaler", "consul"]),
+        (
+            "runtime",
+            ["all", "agents"],
+            ["swarm", "docker", "agent", "registrar", *APPLICATION_ROLES, "celery", "autoscaler", "consul"],
+        ),
     ],
 )
 def test_components(role, groups, expected):
