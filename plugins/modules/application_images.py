@@ -31,7 +31,7 @@ options:
     type: int
     default: 1800
 attributes:
-  check_mode: {support: partial, description: Reports the missing images. Does not check that a registry has them.}
+  check_mode: {support: partial, description: Reports the missing images., details: Does not check that a registry has them.}
 """
 
 EXAMPLES = r"""

@@ -54,7 +54,8 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine impo
     EngineUnreachable,
 )
 
-NOT_FOUND, IN_USE = 404, 409
+NOT_FOUND = 404
+IN_USE = 409
 
 
 def delete(engine: Engine, volume: str, deadline: float) -> None:

@@ -68,7 +68,7 @@ def drop_ignored(service: Service) -> None:
             service.keys["volumes"] = [each for each in mounts if f"volumes:{each['target']}" != path]
             found = len(mounts) != len(service.keys["volumes"])
         else:
-            section, _, key = path.rpartition(".")
+            section, _separator, key = path.rpartition(".")
             parent = service.get(section) if section else service.keys
             found = isinstance(parent, dict) and parent.pop(key, None) is not None
         if not found:

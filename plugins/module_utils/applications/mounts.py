@@ -163,7 +163,7 @@ def volume(service: Service, mount: Mapping[str, Any], result: Mounts) -> None:
 
 
 def tmpfs(service: Service, text: str) -> dict[str, Any]:
-    target, _, options = text.partition(":")
+    target, _separator, options = text.partition(":")
     size = 0
     for option in filter(None, options.split(",")):
         if match := re.fullmatch(r"size=(\d+)([kmg]?)b?", option.lower()):

@@ -24,7 +24,7 @@ def names(service: Service) -> list[str]:
         found += (network or {}).get("aliases", [])
     for other in service.project["services"].values():
         links = [link.partition(":") for link in other.get("links", [])]
-        found += [alias for name, _, alias in links if name == service.name]
+        found += [alias for name, _separator, alias in links if name == service.name]
     return [name for name in dict.fromkeys(found) if name and "{{" not in name]
 
 

@@ -84,7 +84,10 @@ KEYS: dict[str, tuple[Check, str]] = {
         "a mapping, in which extensions is a list of names",
     ),
     "redis": (mapping, "a mapping"),
-    "slot": (lambda value: type(value) is int and 0 <= value < SLOTS, f"a number from 0 to {SLOTS - 1}"),
+    "slot": (
+        lambda value: isinstance(value, int) and not isinstance(value, bool) and 0 <= value < SLOTS,
+        f"a number from 0 to {SLOTS - 1}",
+    ),
 }
 
 

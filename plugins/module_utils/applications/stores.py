@@ -150,7 +150,7 @@ def store(service: Service, kind: str, slot: int, key: str, directories: Directo
             vhost=f"app-{application}",
         )
     elif kind == "neo4j":
-        user, _, password = variable(service, "NEO4J_AUTH", "neo4j/neo4j", directories).partition("/")
+        user, _separator, password = variable(service, "NEO4J_AUTH", "neo4j/neo4j", directories).partition("/")
         result.update(client_user=user, client_password=password)
     elif kind == "qdrant":
         result["grpc_port"] = 6334
