@@ -15,7 +15,11 @@ STAY_AS_WELL = {"flower": ["m-2"]}
 
 
 def platform_of(directory, groups):
-    made = Platform(directory, "scale_agents", groups, {})
+    made = Platform(
+        directory, "scale_agents", groups, {"preflight_inventory": ""}
+    )  # these inventories have no applications
+    for role in ("applications", *(f"application_{part}" for part in ("network", "proxy", "postgresql", "redis"))):
+        made.write(f"roles/{role}/tasks/main.yml", [])
     for name in ("remove", "forget"):  # one host does it for all
         made.write(f"roles/swarm/tasks/{name}.yml", [{**made.note(name), "run_once": True}])
     made.write("roles/swarm/tasks/leave.yml", [made.note("leave {{ inventory_hostname }}")])
