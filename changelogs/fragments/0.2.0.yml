@@ -16,7 +16,8 @@ major_changes:
 minor_changes:
   - swarm_service - new options for networks, mounts, jobs, the working directory, capabilities and generic resources.
   - >-
-    swarm_service - a boolean in ``environment`` becomes ``true`` or ``false``, and null is omitted. Such values in ``agent_environment`` cause one rolling update.
+    swarm_service - a boolean in ``environment`` becomes ``true`` or ``false``, and null is omitted.
+    Such values in ``agent_environment`` cause one rolling update.
   - registrar - containers can have a TCP check and their own check interval.
   - Agents and load balancers write an audit line for each request.
   - Each partition has backlog queues, so that one tenant's tasks do not delay another's. Tasks are ordered by tenant and agent.
