@@ -19,7 +19,6 @@ from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import connection_loader, inventory_loader
 from ansible.release import __version__ as ansible_version
 from ansible.utils.display import Display
-from ansible_collections.sutazai.platform.plugins.module_utils.applications import plan as application_plan
 from ansible_collections.sutazai.platform.plugins.module_utils.common.problems import message
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight import applications, sources
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight import inventory as tier
@@ -40,7 +39,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.preflight.model i
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight.plan import plan
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight.roles import read_roles
-from ansible_collections.sutazai.platform.plugins.plugin_utils.application_inputs import native, platform
+from ansible_collections.sutazai.platform.plugins.plugin_utils.application_inputs import native, planned
 from ansible_collections.sutazai.platform.plugins.plugin_utils.problem_output import printed_once
 
 try:
@@ -113,11 +112,12 @@ class Collector:
         first = next(iter(result.hosts.values()), None)
         result.settings = {name: first.values[name] for name in SETTINGS if first and name in first.values}
         if source := applications.source(result):
-            # Preflight changes nothing, so it must not create the real key.
-            inputs = platform(
-                self.task_vars, source.get("platform_state_directory"), source.get(applications.SUBNET), ""
+            result.applications, result.application_problems = planned(
+                source.applications,
+                self.task_vars,
+                source.get("platform_state_directory"),
+                source.get(applications.SUBNET),
             )
-            result.applications, result.application_problems = application_plan.build(source.applications, inputs)
         return result
 
     def host(self, name: str, groups: tuple[str, ...]) -> Host:

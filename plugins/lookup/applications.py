@@ -38,20 +38,14 @@ _raw:
   elements: dict
 """
 
-import fcntl
-import hashlib
-import json
-import os
 from collections.abc import Mapping
-from pathlib import Path
 from typing import Any
 
-from ansible import constants
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.sutazai.platform.plugins.module_utils.applications import plan
+from ansible_collections.sutazai.platform.plugins.module_utils.applications.stores import with_passwords
 from ansible_collections.sutazai.platform.plugins.module_utils.common.problems import message
-from ansible_collections.sutazai.platform.plugins.plugin_utils.application_inputs import native, platform
+from ansible_collections.sutazai.platform.plugins.plugin_utils.application_inputs import native, planned
 from ansible_collections.sutazai.platform.plugins.plugin_utils.stored_keys import checked, stored
 
 KEY_VARIABLE = "platform_applications_key"
@@ -67,22 +61,15 @@ class LookupModule(LookupBase):
         directory, subnet = (
             self.value(known, f"platform_{name}") for name in ("state_directory", "applications_subnet")
         )
-        key = self.value(known, KEY_VARIABLE)
-        # Each task runs in a new child of the run's process. Ansible deletes this private directory when the run ends.
-        inputs = repr((os.getppid(), entries, platform(known, directory, subnet, str(key))))
-        cache = Path(constants.DEFAULT_LOCAL_TMP) / f"applications-{hashlib.sha256(inputs.encode()).hexdigest()}"
-        with open(cache, "a+", encoding="utf-8", opener=lambda path, flags: os.open(path, flags, 0o600)) as file:
-            fcntl.flock(file, fcntl.LOCK_EX)
-            file.seek(0)
-            if not (text := file.read()):
-                key = self.key(key, directory, bool(known.get("ansible_check_mode")))
-                applications, problems = plan.build(entries, platform(known, directory, subnet, key))
-                if problems:
-                    raise AnsibleLookupError(message(problems, "The applications can't be deployed"))
-                text = json.dumps(applications)
-                file.write(text)
+        key = self.key(self.value(known, KEY_VARIABLE), directory, bool(known.get("ansible_check_mode")))
+        applications, problems = planned(entries, known, directory, subnet)
+        if problems:
+            raise AnsibleLookupError(message(problems, "The applications can't be deployed"))
         omitted = "services" if terms else ""
-        return [{name: value for name, value in each.items() if name != omitted} for each in json.loads(text)]
+        return [
+            {name: value for name, value in with_passwords(each, key).items() if name != omitted}
+            for each in applications
+        ]
 
     def value(self, variables: Mapping[str, Any], name: str) -> Any:
         return native(self._templar.template(variables.get(name)))

@@ -1,13 +1,22 @@
-"""Reads the variables from which the applications' plan is built."""
+"""Builds the applications' plan from Ansible's variables, once in each run."""
 
 from __future__ import annotations
 
+import dataclasses
+import fcntl
+import hashlib
+import json
 import os
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.sutazai.platform.plugins.module_utils.applications.plan import DEFAULT_SUBNET, Platform
+from ansible import constants
+from ansible_collections.sutazai.platform.plugins.module_utils.applications.plan import DEFAULT_SUBNET, Platform, build
+from ansible_collections.sutazai.platform.plugins.module_utils.applications.stores import GROUPS
+from ansible_collections.sutazai.platform.plugins.module_utils.common.problems import Problem
+
+CACHE_PREFIX = "applications-"
 
 
 def native(value: Any) -> Any:
@@ -31,11 +40,31 @@ def inventory_directory(variables: Mapping[str, Any]) -> Path:
     return Path(variables.get("playbook_dir") or os.getcwd())
 
 
-def platform(variables: Mapping[str, Any], state_directory: Any, subnet: Any, key: str) -> Platform:
-    return Platform(
+def planned(
+    entries: Any, variables: Mapping[str, Any], state_directory: Any, subnet: Any
+) -> tuple[list[dict[str, Any]], list[Problem]]:
+    """The plan without the stores' passwords. Preflight and all tasks share it, so they deploy what was checked."""
+    platform = Platform(
         inventory_directory=inventory_directory(variables),
         state_directory=Path(str(state_directory)).expanduser() if state_directory else None,
         subnet=str(subnet or DEFAULT_SUBNET),
-        key=key,
-        groups={str(name): bool(hosts) for name, hosts in variables.get("groups", {}).items()},
+        groups={name: bool(variables.get("groups", {}).get(name)) for name in ("agents", *GROUPS.values())},
     )
+    # Each task runs in a new child of the run's process. Ansible deletes this private directory when the run ends.
+    inputs = repr((os.getppid(), entries, platform))
+    cache = Path(constants.DEFAULT_LOCAL_TMP) / f"{CACHE_PREFIX}{hashlib.sha256(inputs.encode()).hexdigest()}"
+    with open(cache, "a+", encoding="utf-8", opener=lambda path, flags: os.open(path, flags, 0o600)) as file:
+        fcntl.flock(file, fcntl.LOCK_EX)
+        file.seek(0)
+        if not (text := file.read()):
+            applications, problems = build(entries, platform)
+            text = json.dumps({"applications": applications, "problems": list(map(dataclasses.asdict, problems))})
+            file.write(text)
+    result = json.loads(text)
+    return result["applications"], [Problem(**{**each, "hosts": tuple(each["hosts"])}) for each in result["problems"]]
+
+
+def planned_so_far() -> list[dict[str, Any]]:
+    """The applications of all plans that this run has built."""
+    texts = [path.read_text("utf-8") for path in Path(constants.DEFAULT_LOCAL_TMP).glob(f"{CACHE_PREFIX}*")]
+    return [application for text in texts if text for application in json.loads(text)["applications"]]

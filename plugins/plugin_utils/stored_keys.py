@@ -4,22 +4,20 @@ from __future__ import annotations
 
 import contextlib
 import os
-import re
 import secrets
 import tempfile
 from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleLookupError
-
-KEY = re.compile(r"[!-~]{32,}")
+from ansible_collections.sutazai.platform.plugins.module_utils.common.keys import is_key
 
 
 def checked(keys: Any, source: str) -> list[str]:
     if not isinstance(keys, list) or not keys:
         raise AnsibleLookupError(f"{source} must list at least one key. Generate a key with openssl rand -hex 32.")
     for number, key in enumerate(keys, 1):
-        if not isinstance(key, str) or not KEY.fullmatch(key):
+        if not is_key(key):
             raise AnsibleLookupError(
                 f"Key number {number} in {source} must be a string of at least 32 ASCII characters without spaces. "
                 "Generate a key with openssl rand -hex 32."

@@ -16,6 +16,7 @@ from .report import Report, setting
 from .settings import as_list
 
 TIMEOUT_SECONDS = 120
+LISTED_VARIABLES = 20
 UNSET = re.compile(r'The \\?"(\w+)\\?" variable is not set|required variable (\w+) is missing a value')
 # After these words, Compose quotes its input, which may be a secret.
 QUOTED_INPUT = re.compile(r"(in variable name|unterminated quoted value|Invalid template|with another \$).*", re.S)
@@ -81,6 +82,27 @@ def failure(stderr: str, secrets: list[str]) -> str:
     return QUOTED_INPUT.sub(r"\1", text).strip().rstrip(".")[:600]
 
 
+def check_variables(stderr: str, entry: Mapping[str, Any], directory: Path, report: Report) -> None:
+    """Compose only warns about a variable without a value, which could become an empty password."""
+    found = UNSET.findall(stderr)
+    required = {name for _optional, name in found if name}
+    if re.search(r"\bport\b", failure(stderr, []), re.IGNORECASE):  # Compose does not name the empty variable
+        required |= {name for name, _required in found if name.endswith("PORT")}
+    optional = set() if entry.get("unset_variables") == "empty" else {name for name, _required in found if name}
+    if not (unset := sorted(required | optional)):
+        return
+    if len(optional) > LISTED_VARIABLES:
+        remedies = [f"Set those that you need in env_file, and then {setting(unset_variables='empty')}."]
+    else:
+        remedies = [f"Set them in env_file or with {setting(variables=dict.fromkeys(unset, '...'))}."]
+    if (directory / ".env.example").is_file() and not (directory / ".env").exists() and not entry.get("env_file"):
+        remedies.append("The project has a .env.example, which you can copy to .env and edit.")
+    report.problem(
+        f"These variables have no value: {', '.join(unset)}.",
+        f"{' '.join(remedies)} An empty string is a value. Write $$ for a literal $.",
+    )
+
+
 def configuration(
     entry: Mapping[str, Any], inventory: Path, extensions: Mapping[str, Any], report: Report
 ) -> dict[str, Any] | None:
@@ -103,12 +125,7 @@ def configuration(
     except (OSError, subprocess.TimeoutExpired) as error:
         report.problem(f"Docker Compose did not finish: {error}.", "Check the Compose files and the installation.")
         return None
-    if unset := sorted({plain or required for plain, required in UNSET.findall(result.stderr)}):
-        report.problem(
-            f"These variables have no value: {', '.join(unset)}.",
-            f"Set them in env_file or with {setting(variables=dict.fromkeys(unset, '...'))}. An empty string is "
-            "a value. Write $$ for a literal $.",
-        )
+    check_variables(result.stderr, entry, directory, report)
     if result.returncode == 0:
         return dict(unescaped(json.loads(result.stdout)))
     if "is missing a value" not in result.stderr:
@@ -138,6 +155,8 @@ def load(entry: Mapping[str, Any], inventory: Path, report: Report) -> dict[str,
     project = None if missing else configuration(entry, inventory, {}, report)
     if project is None:
         return None
+    for name, content in entry.get("secrets", {}).items():
+        project.setdefault("secrets", {})[name] = {"content": content}
     files = [each for kind in ("secrets", "configs") for each in project.get(kind, {}).values()]
     if wanted := {each["environment"]: f"${{{each['environment']}:-}}" for each in files if "environment" in each}:
         values = configuration(entry, inventory, {"x-values": wanted}, Report(report.application)) or {}

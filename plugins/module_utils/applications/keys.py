@@ -16,6 +16,7 @@ MAPPED = frozenset(
         *("volumes", "tmpfs", "shm_size", "secrets", "configs", "read_only", "use_api_socket", "privileged"),
         *("cap_add", "cap_drop", "security_opt", "sysctls", "ulimits", "stop_signal", "stop_grace_period", "tty"),
         *("stdin_open", "scale", "cpus", "mem_limit", "mem_reservation", "pids_limit", "gpus", "restart"),
+        *("models", "platform"),
         *("logging.driver", "logging.options", "deploy.mode", "deploy.replicas", "deploy.labels"),
         *(f"build.{key}" for key in ("context", "dockerfile", "dockerfile_inline", "args", "target")),
         *(f"healthcheck.{key}" for key in ("test", "interval", "timeout", "retries", "start_period", "disable")),
@@ -37,12 +38,11 @@ HARMLESS = frozenset(
 SECTIONS = frozenset(path.rsplit(".", depth)[0] for path in MAPPED for depth in range(1, path.count(".") + 1))
 ADVICE = {
     "network_mode": "Call other services by name, and list outside addresses in egress.",
-    "models": "Add ollama: ollama to stores, and point the service's environment to http://ollama:11434/v1.",
+    "ipc": "If the service only needs more shared memory, set shm_size.",
     "devices": "Request a GPU with gpus.",
     "runtime": "Request a GPU with gpus, and make NVIDIA's runtime the default on its host.",
     "volumes_from": "Mount the same named volume in both services.",
     "post_start": "Move the command into the entrypoint or into a job.",
-    "platform": "Use an image for the hosts' architecture.",
 }
 
 

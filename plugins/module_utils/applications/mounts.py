@@ -12,6 +12,7 @@ from typing import Any
 from .report import Service, setting
 
 DOCKER_SOCKETS = ("/var/run/docker.sock", "/run/docker.sock")
+TIME_ZONE_FILE = "/etc/localtime"
 SHARED_FILE_SYSTEMS = ("nfs", "nfs4", "cifs")
 # Matches data/x and app_data, but not data-pipeline.
 DATA_NAME = re.compile(
@@ -88,7 +89,9 @@ def check_host_path(service: Service, key: str, path: str, alternative: str = ""
         consent = setting(allow={"docker_socket": [service.name]})
         service.reject(key, "The Docker socket gives full control of the host.", f"Allow it with {consent}.")
     if path not in DOCKER_SOCKETS and not inside(path, service.settings.get("allow", {}).get("host_paths", [])):
-        remedy = f"Allow each host's own path with {setting(allow={'host_paths': [path]})}.{alternative}"
+        remedy = (
+            f"Create the path on each host, and allow it with {setting(allow={'host_paths': [path]})}.{alternative}"
+        )
         service.reject(key, f"{path} is a path on the host, outside the application's directory.", remedy)
 
 
@@ -107,7 +110,8 @@ def bind(service: Service, mount: Mapping[str, Any], directories: Directories, r
         service.reject(key, "The platform does not support mount propagation.", "Remove the option from the mount.")
     if not inside(source, [directories.project, directories.inventory, *allow.get("controller_paths", [])]):
         copy = " To copy it from the controller instead, list it in allow.controller_paths."
-        check_host_path(service, key, source, copy)
+        if (source, read_only) != (TIME_ZONE_FILE, True):
+            check_host_path(service, key, source, copy)
         if not read_only and source not in DOCKER_SOCKETS:
             service.warn(f"can write to {source} of its host. That data does not follow it to another host.")
         result.swarm.append(on_host)
@@ -200,6 +204,11 @@ def mounts(service: Service, directories: Directories) -> Mounts:
 def content(service: Service, kind: str, name: str, directories: Directories) -> str:
     declared = service.project.get(kind, {}).get(name) or {}
     text, path = declared.get("content", ""), declared.get("file")
+    remedy = "Provide it as a text file."
+    if variable := declared.get("environment"):
+        remedy = f"Set {setting(variables={variable: '...'})}."
+    elif kind == "secrets":
+        remedy = f"Set its content with {setting(secrets={name: '...'})}, or provide it as a text file."
     if path:
         if not may_leave_controller(service, kind, path, directories):
             return ""
@@ -207,11 +216,9 @@ def content(service: Service, kind: str, name: str, directories: Directories) ->
             text = Path(path).read_bytes().decode()
         except (OSError, UnicodeDecodeError) as error:
             reason = error.strerror if isinstance(error, OSError) else "It is not UTF-8 text"
-            service.reject(kind, f"Cannot read {path}. {reason}.", "Provide it as a text file.")
+            service.reject(kind, f"Cannot read {path}. {reason}.", remedy)
             return ""
     if not 0 < len(text.encode()) < FILE_LIMIT_BYTES:
-        variable = declared.get("environment")
-        remedy = f"Set {setting(variables={variable: '...'})}." if variable else "Declare it with a file or a variable."
         service.reject(kind, f"{name} is not declared, external, empty or larger than 500 KiB.", remedy)
     return str(text)
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import graphlib
 import hashlib
 import ipaddress
 import os
@@ -15,8 +14,9 @@ from typing import Any
 from ..common.problems import Problem, merged, name_list
 from ..postgresql import application_settings
 from ..redis.applications import instances as redis_instances
-from . import compose, keys, services, settings, stores
+from . import addresses, compose, keys, models, services, settings, stores
 from .mounts import Directories
+from .order import start_order
 from .report import Report, Service, setting
 
 DEFAULT_SUBNET = "172.28.0.0/15"
@@ -29,7 +29,6 @@ class Platform:
     inventory_directory: Path
     state_directory: Path | None
     subnet: str
-    key: str
     groups: Mapping[str, Any]
 
 
@@ -66,9 +65,9 @@ def dependencies(deployed: list[Service], known: set[str], report: Report) -> di
             if needed[name].get("required", True):
                 service.reject("depends_on", f"{name} is not an active service.", "Add its profile to profiles.")
     try:
-        graphlib.TopologicalSorter(graph).prepare()
-    except graphlib.CycleError as error:
-        report.problem(f"depends_on has a cycle: {', '.join(error.args[1])}.", "Remove one of these dependencies.")
+        start_order(graph)
+    except ValueError as error:
+        report.problem(str(error), "Remove one of these dependencies.")
     return graph
 
 
@@ -93,6 +92,28 @@ def warn_about_layout(deployed: list[Service], planned: list[dict[str, Any]], re
         report.warnings.append("The Compose networks become one network, so all services can reach each other.")
 
 
+def add_store(
+    application: dict[str, Any], service: Service, kind: str, platform: Platform, directories: Directories
+) -> None:
+    found = application["stores"]
+    if kind not in found:
+        stores.missing_group(service, kind, platform.groups)
+        store = stores.store(service, kind, application["slot"], directories)
+        found[kind] = {"names": services.names(service), **store}
+    elif not service.keys:
+        found[kind]["names"].append(service.name)
+    else:
+        why = f"An application has only one {kind}, and {found[kind]['names'][0]} is the first."
+        service.problem("image", why, f"Run this container with {setting(stores={service.name: 'none'})}.")
+
+
+def check_unused(entry: Mapping[str, Any], project: Mapping[str, Any], report: Report) -> None:
+    """A misspelt secret would leave the file's own value in place."""
+    used = {each["source"] for service in project["services"].values() for each in service.get("secrets", [])}
+    for name in sorted(set(entry.get("secrets", {})) - used):
+        report.problem(f"secrets names {name}, which no service uses.", "Fix its name, or remove it from secrets.")
+
+
 def add_contents(application: dict[str, Any], platform: Platform, report: Report) -> None:
     entry, inventory = application["settings"], platform.inventory_directory
     for path in compose.absolute(inventory, entry.get("image_archives", [])):
@@ -106,27 +127,23 @@ def add_contents(application: dict[str, Any], platform: Platform, report: Report
             report.problem(f"The platform does not support the top-level key {key}.", "Remove it.")
     directories = Directories(compose.project_directory(entry, inventory), inventory, platform.state_directory)
     # A name in `stores` needs no service, so that a file can use a store that another file used to start.
-    models: dict[str, Any] = {name: {} for name, kind in entry.get("stores", {}).items() if kind != "none"}
-    models.update(project.setdefault("services", {}))
+    given: dict[str, Any] = {name: {} for name, kind in entry.get("stores", {}).items() if kind != "none"}
+    given.update(project.setdefault("services", {}))
+    check_unused(entry, project, report)
     deployed, found = [], application["stores"]
-    for name in sorted(set(models) - set(entry.get("exclude", [])), key=lambda name: (not models[name], name)):
-        service = Service(name, models[name], project, entry, report)
+    for name in sorted(set(given) - set(entry.get("exclude", [])), key=lambda name: (not given[name], name)):
+        service = Service(name, given[name], project, entry, report)
         keys.drop_ignored(service)
         if (kind := stores.kind_of(service)) == "none":
             deployed.append(service)
-        elif kind not in found:
-            stores.missing_group(service, kind, platform.groups)
-            store = stores.store(service, kind, application["slot"], platform.key, directories)
-            found[kind] = {"names": services.names(service), **store}
-        elif not service.keys:
-            found[kind]["names"].append(name)
         else:
-            why = f"An application has only one {kind}, and {found[kind]['names'][0]} is the first."
-            service.problem("image", why, f"Run this container with {setting(stores={name: 'none'})}.")
-    check_references(entry, set(models), {service.name for service in deployed}, report)
+            add_store(application, service, kind, platform, directories)
+    if any(service.get("models") for service in deployed):
+        add_store(application, Service(models.HOST, {}, project, entry, report), "ollama", platform, directories)
+    check_references(entry, set(given), {service.name for service in deployed}, report)
     if not deployed and not found:
         report.problem("The application has no active service.", "Check profiles and exclude.")
-    graph = dependencies(deployed, set(models), report)
+    graph = dependencies(deployed, set(given), report)
     jobs = {
         name
         for service in deployed
@@ -137,6 +154,8 @@ def add_contents(application: dict[str, Any], platform: Platform, report: Report
     for service in deployed:
         for name in sorted(set(services.names(service)) & set(store_names)):
             service.problem("name", f"{name} is also the name of a store.", "Rename one of them.")
+        addresses.check_stores(service, found)
+        addresses.check_loopback(service)
         planned = services.plan(service, service.name in jobs, application["network"], store_names, directories)
         application["services"].append({**planned, "depends_on": graph[service.name]})
     share_builds(application["services"])
@@ -144,6 +163,7 @@ def add_contents(application: dict[str, Any], platform: Platform, report: Report
 
 
 def check_store_settings(application: dict[str, Any], report: Report) -> None:
+    application = stores.with_passwords(application, "")
     redis = redis_instances([application], maxmemory_bytes=2**30)  # any valid default will do
     for kind, problems in (("postgresql", application_settings.problems([application])), ("redis", redis["problems"])):
         for problem in problems:
@@ -175,7 +195,7 @@ def collisions(applications: list[dict[str, Any]]) -> list[Problem]:
 
 
 def build(entries: Any, platform: Platform) -> tuple[list[dict[str, Any]], list[Problem]]:
-    """The plan is valid only if there are no problems."""
+    """The plan is valid only if there are no problems. `stores.with_passwords` completes it."""
     if not settings.list_of(settings.mapping)(entries):
         return [], [Problem("applications is not a list of mappings.", "variable applications", "See docs/compose.md.")]
     try:

@@ -10,9 +10,12 @@ from typing import Any
 from . import keys, mounts, swarm_options
 from .report import Service, setting
 from .routes import service_labels
+from .stores import IMAGES, repository
 
 SWARM_NAME = re.compile(r"(?=.{1,63}$)[A-Za-z0-9]+([_-]+[A-Za-z0-9]+)*")
 MODES = {"replicated": "replicated", "global": "global", "replicated-job": "job"}
+ONE_OFF_NAME = re.compile(r"(^|[_.-])(init|migrat|seed|setup|bootstrap|import|create|pull)", re.IGNORECASE)
+TOOL_IMAGES = ("busybox", "alpine", "bash", "curlimages/curl", "minio/mc", "amazon/aws-cli", "flyway/flyway")
 # The route must reach a new container before the next old one stops.
 ROUTED_UPDATE_DELAY_SECONDS = 5
 
@@ -78,6 +81,28 @@ def check_identity(service: Service, name: str) -> None:
             service.reject("networks", why, "Call the service by name.")
 
 
+def check_one_off(service: Service) -> None:
+    """Compose leaves a finished container stopped. The Swarm would repeat its import or migration endlessly."""
+    signs_of_a_server = ("ports", "expose", "healthcheck.test", "deploy.mode", "deploy.replicas", "scale")
+    if any(service.get(key) for key in signs_of_a_server):
+        return
+    if any(service.settings.get(key, {}).get(service.name) for key in ("routes", "scaling")):
+        return
+    if repository(service) in IMAGES and service.name not in service.settings.get("stores", {}):
+        return  # stores.kind_of has reported this service
+    restart = swarm_options.restart_condition(service)
+    looks_like_a_job = ONE_OFF_NAME.search(service.name) or repository(service) in TOOL_IMAGES
+    if restart in swarm_options.NOT_ALWAYS_RESTARTED or (not restart and looks_like_a_job):
+        job, server = (
+            setting(services={service.name: {"deploy": {"mode": mode}}}) for mode in ("replicated-job", "replicated")
+        )
+        service.problem(
+            "restart",
+            "The service may be meant to run once, but the Swarm would start it again whenever it exits.",
+            f"Run it once with {job}, or keep it running with {server}.",
+        )
+
+
 def plan(
     service: Service, is_job: bool, network: Mapping[str, str], store_names: list[str], directories: mounts.Directories
 ) -> dict[str, Any]:
@@ -89,6 +114,8 @@ def plan(
     if service.get("deploy.mode", "replicated") not in MODES:
         service.reject("deploy.mode", "The platform does not support this mode.", f"Use one of {', '.join(MODES)}.")
     mode = "job" if is_job else MODES.get(service.get("deploy.mode"), "replicated")
+    if mode != "job":
+        check_one_off(service)
     scaling = service.settings.get("scaling", {}).get(service.name)
     singleton = (
         mode == "replicated" and scaling is None and service.get("deploy.replicas", service.get("scale")) is None

@@ -7,10 +7,10 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ..common.problems import nearest
+from .names import NAME, NAME_RULE
 from .report import Report
 from .stores import KINDS
 
-NAME = re.compile(r"[a-z](?:[a-z0-9-]{0,18}[a-z0-9])?")
 SLOTS = 128
 CONSENTS = ("docker_socket", "host_paths", "controller_paths", "privileged", "shared_stores")
 Check = Callable[[Any], bool]
@@ -61,6 +61,9 @@ KEYS: dict[str, tuple[Check, str]] = {
     "services": (mapping_of(mapping), "a mapping of services in Compose syntax"),
     "volumes": (mapping_of(lambda value: value is None or mapping(value)), "a mapping of volumes in Compose syntax"),
     "variables": (variables, "a mapping of variable names to strings or numbers"),
+    "unset_variables": (lambda value: value in ("error", "empty"), "error or empty"),
+    "secrets": (mapping_of(text), "a mapping of secret names to strings that are not empty"),
+    "models": (mapping_of(text), "a mapping of the Compose file's models to names in ollama_models"),
     "stores": (
         mapping_of(lambda value: value in (*KINDS, "none")),
         f"a mapping of service names to {', '.join(KINDS)} or none",
@@ -98,10 +101,7 @@ def as_list(value: str | list[str]) -> list[str]:
 def validate(entry: Mapping[str, Any], report: Report) -> None:
     """Values never appear in a message, because they may be secrets."""
     if not isinstance(entry.get("name"), str) or not NAME.fullmatch(entry["name"]):
-        report.problem(
-            "The name is missing or not valid.",
-            "Use at most 20 lower-case letters, digits and hyphens. Start with a letter, and do not end with a hyphen.",
-        )
+        report.problem("The name is missing or not valid.", NAME_RULE)
     for key, value in entry.items():
         if key not in KEYS:
             guess = nearest(str(key), KEYS)

@@ -5,10 +5,12 @@ from __future__ import annotations
 import hmac
 import os
 import re
+import shlex
 from collections.abc import Mapping
 from typing import Any
 
 from .mounts import Directories, content, may_leave_controller
+from .names import database_name, prefixed
 from .report import Service, setting
 
 PORTS = {"redis": 6379, "postgresql": 5432, "rabbitmq": 5672, "ollama": 11434, "neo4j": 7687, "qdrant": 6333}
@@ -28,8 +30,13 @@ IMAGES = {
 SERVER_COMMANDS = ("redis-server", "postgres", "rabbitmq-server", "serve", "neo4j", "./qdrant")
 PORT_VARIABLES = {"postgresql": "PGPORT", "rabbitmq": "RABBITMQ_NODE_PORT", "qdrant": "QDRANT__SERVICE__HTTP_PORT"}
 INIT_DIRECTORY = "/docker-entrypoint-initdb.d"
+# The official image skips all other files.
+INIT_FILE = re.compile(r"[^.].*\.(sh|sql|sql\.(gz|xz|zst))")
 UNUSED_KEYS = ("volumes", "ports", "command", "entrypoint", "build", "configs")
 FIRST_REDIS_PORT = 16400
+WITH_PASSWORD = ("redis", "postgresql", "rabbitmq")
+SHELLS = ("sh", "bash", "ash")
+SHELL_VARIABLE = re.compile(r"\$(?:(\w+)|\{(\w+)\})")
 
 
 def repository(service: Service) -> str:
@@ -37,20 +44,43 @@ def repository(service: Service) -> str:
     return re.sub(r"^((index\.)?docker\.io/)?(library/)?", "", name)
 
 
+def command(service: Service) -> list[str]:
+    """The server's command. Files often wrap it in `sh -c` only to expand a password from the environment."""
+    words: list[str] = service.get("command", [])
+    if len(words) != 3 or os.path.basename(words[0]) not in SHELLS or words[1] != "-c":
+        return words
+    script, environment = words[2].strip().removeprefix("exec "), service.get("environment", {})
+    used = [environment.get(plain or braced) for plain, braced in SHELL_VARIABLE.findall(script)]
+    is_simple = not re.search(r"[$`;&|<>()#*?\\\n]", SHELL_VARIABLE.sub("", script)) and script.count('"') % 2 == 0
+    if not is_simple or "'" in script or not all(value and not re.search(r"\s", value) for value in used):
+        return words
+    return [
+        SHELL_VARIABLE.sub(lambda match: environment[match[1] or match[2]], word) for word in shlex.split(script)
+    ] or words
+
+
 def kind_of(service: Service) -> str:
     """The kind of store that replaces the service, or `none`."""
     if chosen := service.settings.get("stores", {}).get(service.name):
         return str(chosen)
     kind = IMAGES.get(repository(service), "none")
-    program = os.path.basename((service.get("command") or ["-"])[0])
+    if kind == "none":
+        return kind
+    program = os.path.basename((command(service) or ["-"])[0])
     is_server = program.startswith("-") or program in map(os.path.basename, SERVER_COMMANDS)
-    if kind != "none" and (service.get("entrypoint") or service.get("build") or not is_server):
-        service.problem(
-            "image",
-            f"The service has an image of {kind}, but its own command or build, so it may not be the server.",
+    # These files can define more users, virtual hosts and protocols.
+    targets = [each.get("target", "") for key in ("volumes", "configs") for each in service.get(key, [])]
+    is_configured = any(target.startswith("/etc/rabbitmq") for target in targets)
+    if service.get("entrypoint") or service.get("build") or not is_server or is_configured:
+        script = " ".join([*service.get("entrypoint", []), *service.get("command", [])])
+        remedy = (
             f"Run the container with {setting(stores={service.name: 'none'})}, or replace it by the platform's store "
-            f"with {setting(stores={service.name: kind})}.",
+            f"with {setting(stores={service.name: kind})}."
         )
+        if kind == "ollama" and "pull" in script and "serve" not in script:
+            remedy = f"Add its models to ollama_models, and set {setting(exclude=[service.name])}. {remedy}"
+        why = f"The service has an image of {kind}, but its own command, build or configuration."
+        service.problem("image", why, remedy)
         return "none"
     return kind
 
@@ -68,7 +98,7 @@ def variable(service: Service, name: str, default: str, directories: Directories
 
 def option(service: Service, *names: str) -> str:
     """The value of a command-line option. Redis also accepts an option and its value as one argument."""
-    words = service.get("command", [])
+    words = command(service)
     for word, following in zip(words, [*words[1:], ""], strict=False):
         for name in names:
             if word == name or word.startswith((f"{name} ", f"{name}=")):
@@ -93,7 +123,7 @@ def init_files(service: Service, directories: Directories) -> list[str]:
             if os.path.isdir(source):
                 found = {name: os.path.join(source, name) for name in os.listdir(source) if target == INIT_DIRECTORY}
             files.update(found)
-    return [files[name] for name in sorted(files)]
+    return [files[name] for name in sorted(files) if INIT_FILE.fullmatch(name) and not os.path.isdir(files[name])]
 
 
 def postgresql(service: Service, directories: Directories) -> dict[str, Any]:
@@ -104,7 +134,7 @@ def postgresql(service: Service, directories: Directories) -> dict[str, Any]:
         login = setting(services={service.name: {"environment": {"POSTGRES_PASSWORD": "..."}}})
         service.problem("environment", "PostgreSQL has no password for its clients.", f"Set it with {login}.")
     extensions = ["vector"] if repository(service) in VECTOR_IMAGES else []
-    name = "app_" + service.report.application.replace("-", "_")
+    name = database_name(service.report.application)
     return {
         "client_user": user,
         "client_password": password,
@@ -117,8 +147,8 @@ def postgresql(service: Service, directories: Directories) -> dict[str, Any]:
     }
 
 
-def store(service: Service, kind: str, slot: int, key: str, directories: Directories) -> dict[str, Any]:
-    """The store's part of the plan, without its names."""
+def store(service: Service, kind: str, slot: int, directories: Directories) -> dict[str, Any]:
+    """The store's part of the plan, without its names and its password."""
     application, own = service.report.application, setting(stores={service.name: "none"})
     result: dict[str, Any] = {"port": PORTS[kind]}
     port = option(service, "--port", "-p") or service.get("environment", {}).get(PORT_VARIABLES.get(kind))
@@ -131,12 +161,10 @@ def store(service: Service, kind: str, slot: int, key: str, directories: Directo
             f"The platform has one {kind} for all its users, so the application could read and change their data.",
             f"Allow this with {setting(allow={'shared_stores': [kind]})}, or run the container with {own}.",
         )
-    if kind in ("redis", "postgresql", "rabbitmq"):
-        result["password"] = hmac.new(key.encode(), f"{application}/{kind}".encode(), "sha256").hexdigest()
     if kind == "redis":
         result.update(
             client_password=option(service, "--requirepass"),
-            arguments=service.get("command", []),
+            arguments=command(service),
             server_port=FIRST_REDIS_PORT + slot,
         )
     elif kind == "postgresql":
@@ -146,8 +174,8 @@ def store(service: Service, kind: str, slot: int, key: str, directories: Directo
             client_user=variable(service, "RABBITMQ_DEFAULT_USER", "guest", directories),
             client_password=variable(service, "RABBITMQ_DEFAULT_PASS", "guest", directories),
             client_vhost=variable(service, "RABBITMQ_DEFAULT_VHOST", "/", directories),
-            user=f"app-{application}",
-            vhost=f"app-{application}",
+            user=prefixed(application),
+            vhost=prefixed(application),
         )
     elif kind == "neo4j":
         user, _separator, password = variable(service, "NEO4J_AUTH", "neo4j/neo4j", directories).partition("/")
@@ -159,10 +187,19 @@ def store(service: Service, kind: str, slot: int, key: str, directories: Directo
     return result
 
 
+def with_passwords(application: Mapping[str, Any], key: str) -> dict[str, Any]:
+    """The application's plan with the passwords that the proxies use to log in to the stores."""
+    found = {kind: dict(each) for kind, each in application["stores"].items()}
+    for kind in set(found) & set(WITH_PASSWORD):
+        found[kind]["password"] = hmac.new(key.encode(), f"{application['name']}/{kind}".encode(), "sha256").hexdigest()
+    return {**application, "stores": found}
+
+
 def missing_group(service: Service, kind: str, groups: Mapping[str, Any]) -> None:
     if not groups.get(GROUPS[kind]):
+        alternative = f", or run the container with {setting(stores={service.name: 'none'})}" if service.keys else ""
         service.problem(
             "image",
             f"The application needs {kind}, but the group {GROUPS[kind]} has no hosts.",
-            f"Add hosts to the group, or run the container with {setting(stores={service.name: 'none'})}.",
+            f"Add hosts to the group{alternative}.",
         )

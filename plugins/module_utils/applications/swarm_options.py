@@ -6,6 +6,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
+from . import models
 from .report import Service, setting
 
 SECONDS = {"h": 3600, "m": 60, "s": 1, "ms": 1e-3, "us": 1e-6, "µs": 1e-6, "ns": 1e-9}
@@ -31,8 +32,11 @@ ORDINARY_CAPABILITIES = frozenset(
     )
 )
 RESERVED_LABELS = ("sutazai.", "swarm.autoscaler", "com.docker.stack.", "com.docker.swarm.")
+NOT_ALWAYS_RESTARTED = ("no", "none", "on-failure")
 LOG_DRIVERS = ("json-file", "local", "journald")
 AGENT_HOSTS = "node.labels.sutazai.agents == true"
+# Docker reports a host's architecture as uname does.
+ARCHITECTURES = {"amd64": "x86_64", "x86_64": "x86_64", "arm64": "aarch64", "aarch64": "aarch64"}
 
 
 def seconds(duration: str) -> float:
@@ -45,7 +49,9 @@ def process(service: Service) -> dict[str, Any]:
         if not command:
             service.reject("entrypoint", "An empty entrypoint needs a command.", "Set command.")
         entrypoint, command = command, []
-    environment = service.get("environment", {})
+    environment = {**service.get("environment", {}), **models.environment(service)}
+    if unset := sorted(name for name, value in environment.items() if value is None):
+        service.warn(f"gets no {', '.join(unset)}, because your shell is not used. Set values in variables.")
     options = {option: service.get(key) for key, option in RENAMED.items() if service.get(key)}
     options.update(
         command=entrypoint or [],
@@ -156,6 +162,19 @@ def policy(given: Mapping[str, Any], defaults: Mapping[str, Any]) -> dict[str, A
     return {**defaults, **timings, **{key: given[key] for key in plain if key in given}}
 
 
+def architecture(service: Service) -> list[str]:
+    if not (platform := service.get("platform")):
+        return []
+    if match := re.fullmatch(rf"(?:linux/)?({'|'.join(ARCHITECTURES)})(?:/v\d)?", platform):
+        return [f"node.platform.arch == {ARCHITECTURES[match[1]]}"]
+    service.reject("platform", f"The hosts cannot run {platform}.", "Use linux/amd64 or linux/arm64.")
+    return []
+
+
+def restart_condition(service: Service) -> str:
+    return str(service.get("deploy.restart_policy.condition", service.get("restart", ""))).partition(":")[0]
+
+
 def scheduling(service: Service, mode: str, singleton: bool, pinned: bool) -> dict[str, Any]:
     replicas = int(service.get("deploy.replicas", service.get("scale", 1)))
     scaling = service.settings.get("scaling", {}).get(service.name)
@@ -165,14 +184,13 @@ def scheduling(service: Service, mode: str, singleton: bool, pinned: bool) -> di
     options: dict[str, Any] = {
         "mode": mode,
         "replicas": replicas,
-        "constraints": [AGENT_HOSTS, *service.get("deploy.placement.constraints", [])],
+        "constraints": [AGENT_HOSTS, *architecture(service), *service.get("deploy.placement.constraints", [])],
         "spread_over": [each["spread"] for each in service.get("deploy.placement.preferences", []) if each],
         "restart_policy": {
             "condition": "any",
             "delay_seconds": seconds(service.get("deploy.restart_policy.delay", "5s")),
         },
     }
-    restart = service.get("deploy.restart_policy.condition", service.get("restart", "")).partition(":")[0]
     if scaling is not None:
         if mode != "replicated":
             service.problem("deploy.mode", f"A {mode} service cannot be scaled.", "Remove it from scaling.")
@@ -182,8 +200,11 @@ def scheduling(service: Service, mode: str, singleton: bool, pinned: bool) -> di
         minimum = scaling.get("min_replicas")
         options.update(replicas=-1, initial_replicas=max(replicas, minimum if isinstance(minimum, int) else 1))
     if mode == "job":
+        if replicas != 1:
+            key = "scale" if service.get("deploy.replicas") is None else "deploy.replicas"
+            service.reject(key, f"A job runs exactly once, not {replicas} times.")
         return {**options, "restart_policy": {"condition": "none"}}
-    if restart in ("no", "none", "on-failure"):
+    if restart_condition(service) in NOT_ALWAYS_RESTARTED and not service.get("deploy.mode"):
         service.warn("restarts whenever it exits. If it should run once, set deploy.mode to replicated-job.")
     options["update"] = policy(service.get("deploy.update_config", {}), {"order": order, "failure_action": "rollback"})
     options["rollback"] = policy(service.get("deploy.rollback_config", {}), {"order": order})

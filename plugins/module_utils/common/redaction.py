@@ -89,7 +89,7 @@ def _leaves(value):
         yield value.decode("utf-8", "replace") if isinstance(value, bytes) else str(value)
 
 
-def secret_values(data, _secret=False):
+def secret_values(data: Any, _secret: bool = False) -> set[str]:
     """The values in nested data whose key says that they are secret."""
     found = set()
     if isinstance(data, dict):

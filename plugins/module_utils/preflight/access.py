@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from typing import Any
 
+from ..common.keys import is_key
 from ..common.problems import Problem
 from .model import Host, Inventory
 
@@ -64,7 +64,7 @@ def identity_mode(inventory: Inventory) -> list[Problem]:
 
 def _are_keys(value: Any) -> bool:
     keys = value if isinstance(value, list) else []
-    return bool(keys) and all(isinstance(key, str) and re.fullmatch(r"[!-~]{32,}", key) for key in keys)
+    return bool(keys) and all(map(is_key, keys))
 
 
 def identity_keys(inventory: Inventory) -> list[Problem]:

@@ -9,7 +9,8 @@ from typing import Any
 from ..applications.plan import DEFAULT_SUBNET
 from ..applications.report import setting
 from ..applications.stores import GROUPS
-from ..common.problems import Problem
+from ..common.keys import is_key
+from ..common.problems import Problem, name_list
 from .model import Host, Inventory
 from .variables import number
 
@@ -57,9 +58,7 @@ def same_everywhere(inventory: Inventory) -> list[Problem]:
 
 
 def key(inventory: Inventory) -> list[Problem]:
-    if not (host := source(inventory)) or (value := host.get(KEY)) is None:
-        return []
-    if isinstance(value, str) and len(value) >= 32 and all("!" <= character <= "~" for character in value):
+    if not (host := source(inventory)) or (value := host.get(KEY)) is None or is_key(value):
         return []
     what = f"{KEY} is not a string of at least 32 ASCII characters without spaces."
     return [Problem(what, host.where(KEY), "Generate a key with openssl rand -hex 32.")]
@@ -115,21 +114,44 @@ def neo4j_login(inventory: Inventory) -> list[Problem]:
     ]
 
 
+def models(inventory: Inventory) -> list[Problem]:
+    """Any model host may get a request, and applications cannot download models."""
+    problems = []
+    for host in inventory.members("ollama"):
+        if not isinstance(entries := host.get("ollama_models"), list):
+            continue  # other rules report this
+        offered = [str(each.get("name")).removesuffix(":latest") for each in entries if isinstance(each, dict)]
+        problems += [
+            Problem(
+                f"models names {name}, which is not in ollama_models.",
+                f"application {application['name']}",
+                f"Add the model to ollama_models, or use one of {name_list(offered)}.",
+                (host.name,),
+            )
+            for application in inventory.applications
+            if application["state"] == "present"
+            for name in application["settings"].get("models", {}).values()
+            if name.removesuffix(":latest") not in offered
+        ]
+    return problems
+
+
 def connections(inventory: Inventory) -> list[Problem]:
-    name = "application_postgresql_max_connections"
+    name, reserved = "application_postgresql_max_connections", "application_postgresql_reserved_connections"
     return [
         Problem(
-            f"The applications may open {wanted:g} connections, but PostgreSQL accepts only {allowed:g} in total.",
+            f"The applications and {reserved} need {wanted:g} connections, but PostgreSQL accepts only {allowed:g}.",
             host.where(name),
-            f"Lower {name}, or raise platform_postgresql_max_connections in group_vars/all.",
+            f"Lower {name}, or raise patroni_max_connections.",
             (host.name,),
             warning=True,
         )
         for member in inventory.members("postgresql")[:1]
         if (allowed := number(member, "patroni_max_connections", default=0))
         for host in inventory.hosts.values()
-        if "application_postgresql" in host.roles and (wanted := number(host, name, default=0) or 0) >= allowed
+        if "application_postgresql" in host.roles
+        and (wanted := sum(number(host, each, default=0) or 0 for each in (name, reserved))) > allowed
     ]
 
 
-RULES = (plan, same_everywhere, key, subnet, neo4j_login, connections)
+RULES = (plan, same_everywhere, key, subnet, neo4j_login, models, connections)

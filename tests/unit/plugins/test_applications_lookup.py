@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 from pathlib import Path
 
 import pytest
 import yaml
+from ansible import constants
 from ansible.errors import AnsibleError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
-from ansible_collections.sutazai.platform.plugins.module_utils.applications import compose
+from ansible_collections.sutazai.platform.plugins.module_utils.applications import compose, confidential
 from ansible_collections.sutazai.platform.plugins.modules.swarm_service import ARGUMENTS
+from ansible_collections.sutazai.platform.plugins.plugin_utils import application_inputs
 
 SAMPLE = Path(__file__).resolve().parents[2] / "e2e/applications"
 GROUPS = {name: ["host"] for name in ("agents", "application_redis", "postgresql", "rabbitmq", "ollama", "qdrant")}
@@ -211,3 +214,108 @@ def test_a_syntax_error_shows_no_value(query, tmp_path, files):
     write(tmp_path, {"compose.yml": "services: {api: {image: a}}", **files})
     text = error(query, {"name": "shop", "compose_file": "compose.yml"})
     assert "Docker Compose rejects" in text and "hidden" not in text
+
+
+@needs_compose
+def test_models_secrets_and_the_platform_are_mapped(query, tmp_path):
+    compose_file = """
+    services:
+      api:
+        image: a
+        platform: linux/amd64
+        environment: {OPTIONAL: "${UNSET}"}
+        models: {my-llm: {}, embedder: {endpoint_var: BASE_URL, model_var: EMBEDDER}}
+        secrets: [token]
+        volumes: ["/etc/localtime:/etc/localtime:ro"]
+    models: {my-llm: {model: ai/qwen3}, embedder: {model: ai/minilm}}
+    secrets: {token: {file: missing}}
+    """
+    write(tmp_path, {"compose.yml": compose_file})
+    entry = {"name": "shop", "compose_file": "compose.yml"}
+    text = error(query, {**entry, "secrets": {"tokn": "x"}})
+    for phrase in ('`models: {my-llm: "..."}`', '`secrets: {token: "..."}`', "no value: UNSET", "secrets names tokn"):
+        assert phrase in text
+
+    settings = {"models": {"my-llm": "big", "embedder": "small"}, "secrets": {"token": "a$b"}}
+    (found,) = query({**entry, **settings, "unset_variables": "empty"})
+    swarm, url = found["services"][0]["swarm"], "http://model-runner.docker.internal:11434/v1/"
+    variables = {"MY_LLM_URL": url, "MY_LLM_MODEL": "big", "BASE_URL": url, "EMBEDDER": "small", "OPTIONAL": ""}
+    assert swarm["environment"] == variables
+    assert swarm["extra_hosts"] == [f"{found['network']['gateway']} model-runner.docker.internal"]
+    assert list(found["stores"]) == ["ollama"] and swarm["secrets"][0]["content"] == "a$b"
+    assert "node.platform.arch == x86_64" in swarm["constraints"]
+    assert [(each["source"], each["read_only"]) for each in swarm["mounts"]] == [("/etc/localtime", True)]
+
+
+@needs_compose
+def test_variables_that_compose_needs_cannot_stay_empty(query):
+    text = 'services: {api: {image: a, ports: ["${PORT}:${PORT}"], environment: {A: "${OPTIONAL}"}}}'
+    assert "have no value: PORT." in error(query, shop(text, unset_variables="empty"))
+
+
+@needs_compose
+def test_a_service_that_may_run_once_needs_a_mode(query):
+    text = """
+    services:
+      loader: {image: a, restart: on-failure}
+      db-migrate: {image: a}
+      buckets: {image: minio/mc}
+      worker: {image: a}
+      importer: {image: a, restart: always}
+      api: {image: a, restart: "no", ports: [80]}
+      seed: {image: a, deploy: {mode: replicated-job}}
+      twice: {image: a, scale: 2, deploy: {mode: replicated-job}}
+      consumer: {image: a, restart: on-failure, deploy: {mode: replicated}}
+    """
+    rejected = re.findall(r"service (\S+), key", error(query, shop(text)))
+    assert set(rejected) == {"loader", "db-migrate", "buckets", "twice"}
+
+
+@needs_compose
+def test_stores_skip_other_init_files_and_reject_addresses_that_they_lack(query, tmp_path):
+    write(tmp_path, dict.fromkeys(("init/1.sql", "init/README.md", "init/.2.sql", "init/old.sql/3.sql"), "SELECT 1;"))
+    text = """
+    services:
+      db: {image: postgres, environment: {POSTGRES_USER: acme, POSTGRES_PASSWORD: hidden}, volumes: ["./init:/docker-entrypoint-initdb.d"]}
+      cache: {image: redis, environment: {P: hidden}, command: [sh, -c, 'exec redis-server --requirepass "$$P"']}
+      queue: {image: rabbitmq, container_name: broker}
+      api:
+        image: a
+        environment:
+          GOOD: postgresql+asyncpg://acme:hidden@db/acme?sslmode=disable,redis://:hidden@cache/1,amqp://broker/%2F
+          PRISMA: postgres://db/acme?schema=public
+          ELSEWHERE: postgres://other:hidden@example.com:1/other
+          USER: postgres://other:hidden@db/acme
+          DATABASE: jdbc:postgresql://db:5432/other
+          TLS: postgres://db/acme?sslmode=require
+          PASSWORD: redis://:other@cache
+          VHOST: amqp://guest:guest@broker/other
+          PORT: broker:15672
+    """
+    found = error(query, shop(text))
+    assert set(re.findall(r"(\w+) needs ", found)) == {"USER", "DATABASE", "TLS", "PASSWORD", "VHOST", "PORT"}
+    assert "hidden" not in found
+
+    (confirmed,) = query(shop(text, stores={"db": "postgresql", "cache": "redis", "queue": "rabbitmq"}))
+    assert confirmed["stores"]["redis"]["arguments"] == ["redis-server", "--requirepass", "hidden"]
+    assert confirmed["stores"]["postgresql"]["init_files"] == [str(tmp_path / "init/1.sql")]
+    assert sum("(PRISMA), which PgBouncer" in warning for warning in confirmed["warnings"]) == 1
+    assert sum("may not reach" in warning for warning in confirmed["warnings"]) == 6
+
+
+@needs_compose
+def test_compose_runs_once_and_diagnostics_know_the_secrets(query, tmp_path, monkeypatch):
+    write(tmp_path, {".env": "LICENCE=from-the-env-file", "salt": "from-a-secret"})
+    compose_file = """
+    services: {api: {image: a, secrets: [salt], environment: [LICENCE, "URL=http://backend:8080", HOME=/srv/application]}}
+    secrets: {salt: {file: salt}}
+    """
+    write(tmp_path, {"compose.yml": compose_file})
+    entry = {"name": "shop", "compose_file": "compose.yml", "variables": {"PEPPER": "/From+the+inventory"}}
+    monkeypatch.setattr(constants, "DEFAULT_LOCAL_TMP", str(tmp_path))
+    variables = {"groups": GROUPS, "ansible_inventory_sources": [str(tmp_path)]}
+    checked, problems = application_inputs.planned([entry], variables, tmp_path / "state", None)
+    (tmp_path / "compose.yml").unlink()
+    assert (query(entry), problems) == (checked, [])
+    hidden = confidential.in_plan(application_inputs.planned_so_far())
+    assert hidden == {"from-the-env-file", "from-a-secret", "/From+the+inventory"}

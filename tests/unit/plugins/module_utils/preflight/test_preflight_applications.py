@@ -56,9 +56,19 @@ def test_the_neo4j_login_must_be_the_platforms(password, count):
     assert len(applications.neo4j_login(inventory)) == count
 
 
-@pytest.mark.parametrize(("wanted", "warnings"), [(50, []), (100, [True])])
+@pytest.mark.parametrize(("wanted", "warnings"), [(50, []), (51, [True])])
 def test_the_applications_must_leave_connections_for_the_platform(wanted, warnings):
     values = {"patroni_max_connections": 100, "application_postgresql_max_connections": wanted}
+    values["application_postgresql_reserved_connections"] = 50
     host = Host("host", roles=("application_postgresql",), values=values)
     problems = applications.connections(Inventory({"host": host}, {"postgresql": ["host"]}))
     assert [problem.warning for problem in problems] == warnings
+
+
+@pytest.mark.parametrize(("model", "count"), [("assistant:latest", 0), ("qwen3", 1)])
+def test_a_model_must_be_one_of_the_platforms(model, count):
+    inventory = Inventory(
+        {"one": Host("one", ("ollama",), values={"ollama_models": [{"name": "assistant"}]})}, groups={"ollama": ["one"]}
+    )
+    inventory.applications = [{"name": "shop", "state": "present", "settings": {"models": {"llm": model}}}]
+    assert len(applications.models(inventory)) == count
