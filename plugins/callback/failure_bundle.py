@@ -14,6 +14,7 @@ description:
     contains recent logs of the failing role, failed systemd units, memory and disk usage, and the output of status commands that need no credentials.
   - Prints the path of the bundle and the three most relevant log lines.
   - Redacts secret variables and options, private keys, tokens and passwords in URLs before writing. Files have mode 0600, and the directory has mode 0700.
+  - Also redacts the applications' variables, secrets and environment values, whatever their names are.
   - Changes nothing on the hosts, stops collecting after O(seconds), and does not change the exit status of the run.
 requirements:
   - Enable it with C(callbacks_enabled) in C(ansible.cfg).
@@ -68,6 +69,7 @@ from ansible.plugins.callback import CallbackBase
 from ansible.release import __version__ as ansible_version
 from ansible.template import Templar
 from ansible.utils.vars import load_extra_vars
+from ansible_collections.sutazai.platform.plugins.module_utils.applications import confidential
 from ansible_collections.sutazai.platform.plugins.module_utils.common.redaction import (
     MARK,
     Redactor,
@@ -76,6 +78,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.common.redaction 
     secret_values,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.reports import failure_bundle as lib
+from ansible_collections.sutazai.platform.plugins.plugin_utils.application_inputs import native, planned_so_far
 
 CORE = tuple(int(part) for part in ansible_version.split(".")[:2])
 BUNDLE_NAME = re.compile(r"^\d{8}T\d{6}Z(-\d+)?$")
@@ -228,6 +231,7 @@ class CallbackModule(CallbackBase):
         if manager is None:
             return set()
         found, seen = set(), set()
+        of_applications = confidential.in_plan(planned_so_far())
         failed = list(dict.fromkeys(failure["host"] for failure in failures))
         others = [host for host in manager._inventory.get_hosts() if host not in failed]
         until = min(deadline, time.monotonic() + 6)
@@ -258,10 +262,12 @@ class CallbackModule(CallbackBase):
                 except Exception:
                     value = raw  # undefined here, then it isn't known here either
                 found |= secret_values({name: value})
+                if name == "applications":
+                    of_applications |= confidential.in_settings(native(value))
         for failure in failures:
             found |= secret_values(failure["result"])
             found |= secret_values(failure["fields"].get("args") or {})
-        return {value for value in found if not value.startswith("/")}
+        return {value for value in found if not value.startswith("/")} | of_applications
 
     def _describe(self, failure):
         task, fields = failure["task"], failure["fields"]

@@ -15,6 +15,7 @@ from ansible_collections.sutazai.platform.plugins.callback.failure_bundle import
 
 ROOT = pathlib.Path(__file__).parents[4]
 SECRET = "Tr0ub4dor-and-3-horses"
+PEPPER = "with-an-unusual-name"
 FAILS = f"""
 - hosts: localhost
   connection: local
@@ -22,10 +23,11 @@ FAILS = f"""
   vars:
     app_password: {SECRET}
     app_tokens: ["{{{{ app_password | reverse }}}}"]
+    applications: [{{name: shop, variables: {{PEPPER: {PEPPER}}}}}]
   tasks:
     - name: Say too much
       ansible.builtin.command:
-        argv: [sh, -c, "echo error {{{{ app_password }}}} {{{{ app_tokens[0] }}}}; exit 4"]
+        argv: [sh, -c, "echo error {{{{ app_password }}}} {{{{ app_tokens[0] }}}} {PEPPER}; exit 4"]
 """
 HARMLESS = """
 - hosts: localhost
@@ -75,7 +77,7 @@ def test_a_failure_is_explained_without_its_secrets(tmp_path):
     for path in bundle.iterdir():
         assert stat.S_IMODE(path.stat().st_mode) == 0o600
         text = path.read_text()
-        assert SECRET not in text and SECRET[::-1] not in text
+        assert SECRET not in text and SECRET[::-1] not in text and PEPPER not in text
     told = json.loads((bundle / "failure.json").read_text())
     assert told["failures"][0]["task"] == "Say too much"
     assert told["failures"][0]["result"]["rc"] == 4
