@@ -169,10 +169,19 @@ class Backends:
 
 
 class Edge:
-    """HAProxy and one gateway. `table` is the variable gateway_routes."""
+    """HAProxy and one gateway. `table` is the variable gateway_routes. With Envoy, `applications` are routed to the `fabio` hosts."""
 
-    def __init__(self, directory: Path, stack: contextlib.ExitStack, engine: str, table: dict) -> None:
+    def __init__(
+        self,
+        directory: Path,
+        stack: contextlib.ExitStack,
+        engine: str,
+        table: dict,
+        applications: Sequence[dict] = (),
+        fabio: Sequence[dict] = (),
+    ) -> None:
         self.directory, self._stack = directory, stack
+        self._applications, self._fabio = list(applications), list(fabio)
         certificates(directory, ",DNS:gateway-1")
         tls = ssl.create_default_context(cafile=directory / "ca.crt")
         port, status_port = {"envoy": self._envoy, "kong": self._kong}[engine](table)
@@ -182,6 +191,7 @@ class Edge:
     def _envoy(self, table: dict) -> tuple[int, int]:
         files = {"tls_cert_file": str(self.directory / "host.crt"), "tls_key_file": str(self.directory / "host.key")}
         envoy = Gateway(self.directory, trusted_hops=1, **files)
+        envoy.applications, envoy.fabio = self._applications, self._fabio
         for name, text in envoy.files(table).items():
             (envoy.watched / name).write_text(text)
         self._stack.callback(envoy.stop)
@@ -202,6 +212,7 @@ class Edge:
             "groups": {"load_balancers": ["lb-1"], "gateways": ["gateway-1"]},
             "hostvars": {"gateway-1": {"platform_address": HOST}},
             "platform_address": HOST,
+            "applications": self._applications,
             "platform_identity_keys": [SIGNING_KEY],
             "platform_tls_ca_file": str(self.directory / "ca.crt"),
             "platform_tls_cert_file": str(self.directory / "host.crt"),

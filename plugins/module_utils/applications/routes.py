@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from ansible_collections.sutazai.platform.plugins.module_utils.applications.names import prefixed
 from ansible_collections.sutazai.platform.plugins.module_utils.workers.autoscaler_rules import WrongRules, parse_rules
 
 ROOT = "/apps"
@@ -88,7 +89,7 @@ def service_labels(
         raise ValueError(f"The service {service} has a route but no ports. Set routes.{service}.port.")
     port = settings["port"] if "port" in settings else ports[0]
     prefix = f"{ROOT}/{application}/{service}"
-    labels.consul_service, labels.route = f"app-{application}-{service}", f"{prefix}/"
+    labels.consul_service, labels.route = f"{prefixed(application)}-{service}", f"{prefix}/"
     labels.ports = [{"target": port, "published": 0, "protocol": "tcp", "mode": "host"}]
     labels.container = {
         "sutazai.service": labels.consul_service,

@@ -4,12 +4,13 @@
 from __future__ import annotations
 
 import hashlib
-import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
+from ansible_collections.sutazai.platform.plugins.module_utils.applications.names import NAME, NAME_RULE, prefixed
 from ansible_collections.sutazai.platform.plugins.module_utils.applications.routes import ROOT, route_settings
+from ansible_collections.sutazai.platform.plugins.module_utils.common.components import is_on
 from ansible_collections.sutazai.platform.plugins.module_utils.gateway.model import (
     ActiveCheck,
     Consumer,
@@ -23,9 +24,8 @@ from ansible_collections.sutazai.platform.plugins.module_utils.gateway.model imp
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.gateway.routes import Problem, WrongTable, examine
 
-NAME = re.compile(r"[a-z][a-z0-9-]{0,19}")
 UPSTREAM = "applications-fabio"
-#: Fabio routes to a failed host until Consul marks the host as failed. With two replicas, half of the attempts fail in that time.
+#: Kong can choose the same failed Fabio host for several attempts, until its health check ejects the host.
 RETRIES = 8
 
 
@@ -38,7 +38,7 @@ class Application:
     @property
     def route(self) -> str:
         """The name that a consumer's `routes` can list."""
-        return f"app-{self.name}"
+        return prefixed(self.name)
 
     @property
     def path(self) -> str:
@@ -57,7 +57,7 @@ def routed(applications: Any) -> list[Application]:
     for entry in applications or []:
         name = str(entry.get("name", "")) if isinstance(entry, Mapping) else ""
         if not NAME.fullmatch(name):
-            raise invalid(f"{name!r} is not a valid name.", "Use up to 20 lower-case letters, digits and hyphens.")
+            raise invalid(f"{name!r} is not a valid name.", NAME_RULE)
         if entry.get("state") == "absent":
             continue
         routes, where = entry.get("routes") or {}, f"applications[{name}]"
@@ -80,12 +80,13 @@ def routes_of(application: Application) -> list[Route]:
         name = f"own-{application.name}-{hashlib.sha256(service.encode()).hexdigest()[:12]}"
         routes.append(Route(name, application.route, f"{application.path}/{service}", needs_key=False))
     return routes + [
-        replace(each, name=f"get-{each.name}", methods=("GET", "HEAD"), repeatable=True) for each in routes
+        replace(each, name=f"get-{each.name}", methods=("GET", "HEAD"), repeatable=True, websockets=True)
+        for each in routes
     ]
 
 
 def service_of(application: Application, fabio: Mapping[str, Any]) -> Service:
-    secure = str(fabio.get("fabio_tls_enabled", True)).lower() not in ("false", "no", "off", "0")
+    secure = is_on(fabio.get("fabio_tls_enabled", True))
     return Service(
         application.route,
         (Share(UPSTREAM, 1),),

@@ -563,6 +563,8 @@ def route_entry(route: Route, service: Service, consumers: tuple[Consumer, ...] 
     }
     if service.retries:
         action["retry_policy"] = retry_policy(route, service)
+    if route.websockets:
+        action["upgrade_configs"] = [{"upgrade_type": "websocket"}]
     if service.tls and service.tls.server_name:
         action["host_rewrite_literal"] = service.tls.server_name
     if route.strip_path and route.path != "/":

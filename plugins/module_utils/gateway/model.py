@@ -121,6 +121,8 @@ class Route:
     rate_limit: RateLimit | None = None
     #: False only for an application's service that authenticates its clients itself.
     needs_key: bool = True
+    #: Envoy accepts WebSocket upgrades only on such routes. Kong accepts them on every route.
+    websockets: bool = False
 
     @property
     def order(self) -> tuple[int, int, int, bool, bool]:

@@ -9,6 +9,7 @@ fabio_address: "{{ platform_address }}"
 fabio_port: 9999
 fabio_ui_port: 9998
 fabio_consul_port: 9997
+fabio_relay_port: 9996
 fabio_tls_enabled: true
 fabio_tls_ca_file: "{{ platform_tls_ca_file | default('/etc/sutazai/pki/ca.crt') }}"
 fabio_tls_cert_file: "{{ platform_tls_cert_file | default('/etc/sutazai/pki/host.crt') }}"

@@ -54,6 +54,10 @@ argument_specs:
         description: Loopback port of the local proxy through which Fabio queries Consul. The proxy allows stale reads, so routes survive a leader election.
         type: int
         default: 9997
+      fabio_relay_port:
+        description: Loopback port of the relay that tries another instance of an application's service if a connection fails. Used only with applications.
+        type: int
+        default: 9996
       fabio_tls_enabled:
         description: Whether Fabio listens with TLS. Connections to agents always use plain HTTP.
         type: bool

@@ -19,6 +19,12 @@
 - name: Start Fabio
   ansible.builtin.import_tasks: service.yml
   tags: [fabio, fabio_service]
+- name: Route the applications' requests through the relay
+  ansible.builtin.include_tasks:
+    file: applications.yml
+    apply: {tags: [fabio, fabio_configure]}
+  when: __fabio_has_applications and not ansible_check_mode
+  tags: [fabio, fabio_configure]
 - name: Register Fabio in Consul
   ansible.builtin.include_tasks:
     file: register.yml

@@ -13,6 +13,12 @@
       otherwise: >-
         fabio_port ({{ fabio_port }}), fabio_ui_port ({{ fabio_ui_port }}) and fabio_consul_port ({{ fabio_consul_port }}) must all differ. Change the
         duplicate port.
+    - holds: "{{ not __fabio_has_applications or fabio_relay_port | int not in [fabio_port, fabio_ui_port, fabio_consul_port] | map('int') }}"
+      otherwise: fabio_relay_port ({{ fabio_relay_port }}) is also another port of Fabio. Change fabio_relay_port.
+    - holds: "{{ not __fabio_has_applications or fabio_tag_prefix == 'urlprefix-' }}"
+      otherwise: fabio_tag_prefix is {{ fabio_tag_prefix }}, but applications register their routes with urlprefix-. Set it to urlprefix-.
+    - holds: "{{ not __fabio_has_applications or fabio_matcher != 'glob' }}"
+      otherwise: fabio_matcher is glob, but the routes of applications are prefixes. Set it to prefix.
     - holds: "{{ fabio_consul_servers | length > 0 }}"
       otherwise: fabio_consul_servers must not be empty. Add the Consul servers to the group consul_servers.
     - holds: "{{ fabio_connections_maximum | int * 2 < fabio_open_files_limit | int }}"

@@ -15,7 +15,22 @@ __fabio_health_url: "{{ __fabio_scheme }}://{{ __fabio_host }}:{{ fabio_port }}/
 __fabio_ui_url: "http://127.0.0.1:{{ fabio_ui_port }}"
 __fabio_consul_url: http://127.0.0.1:8500
 __fabio_consul_guard: sutazai-guard-fabio-consul
-__fabio_consul_settings: "{{ lookup('sutazai.platform.template', 'consul.cfg.j2') }}"
+# The applications' relay runs in the same HAProxy, which starts before Fabio and stops after it.
+__fabio_consul_settings: >-
+  {{ lookup('sutazai.platform.template', 'consul.cfg.j2') ~ (__fabio_relay_settings if __fabio_has_applications else '') }}
+__fabio_has_applications: "{{ applications | default([], true) | length > 0 }}"
+__fabio_relay_template: "\n\n{{ lookup('sutazai.platform.template', 'applications.cfg.j2') }}"
+__fabio_relay_settings: "{{ __fabio_relay_template | replace('@VERSION@', __fabio_relay_version) }}"
+__fabio_relay_script: "{{ lookup('ansible.builtin.file', 'applications.lua') }}\n"
+__fabio_relay_script_file: "{{ __fabio_turn | dirname }}/fabio-applications.lua"
+__fabio_relay_version: "{{ (__fabio_relay_template ~ __fabio_relay_script) | hash('sha256') }}"
+__fabio_relay_key_url: "{{ __fabio_consul_url }}/v1/kv/{{ __fabio_key_prefix }}routes/applications"
+# A route with a host pattern takes precedence over the instances' own routes, which have none.
+__fabio_relay_routes: |-
+  # The role fabio writes this key.
+  {% for path in (applications | sutazai.platform.application_paths).all %}
+  route add applications-relay *{{ path }} http://127.0.0.1:{{ fabio_relay_port | int }}/
+  {% endfor %}
 # What only this host's Fabio reads. A slash at the end, or that of fabio-1 would be that of fabio-10 too.
 __fabio_key_prefix: "fabio/hosts/{{ inventory_hostname }}/"
 # The same spreading over the servers as in the role consul.

@@ -1,0 +1,241 @@
+"""Requests to an application through the real HAProxy, Envoy, Fabio and relay, on loopback. Static routes replace Consul."""
+
+from __future__ import annotations
+
+import contextlib
+import http.client
+import json
+import socket
+import ssl
+import threading
+from collections.abc import Iterator
+from dataclasses import dataclass
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+from typing import Any
+
+import pytest
+from ansible_collections.sutazai.platform.plugins.module_utils.applications.routes import service_labels
+
+from tests.integration.access_chain import HOST, Edge, Listener, running, wait_until_healthy
+from tests.integration.envoy_gateway import BINARY as ENVOY
+from tests.integration.ports import free_ports
+from tests.integration.test_fabio_role import FABIO, HAPROXY
+from tests.integration.waiting import eventually
+from tests.unit.roles.rendering import ROLES, Role
+
+pytestmark = pytest.mark.skipif(not (ENVOY and FABIO and HAPROXY), reason="needs ENVOY_BIN, FABIO_BIN and haproxy")
+
+KEY = "k" * 32
+APPLICATIONS = [{"name": "shop", "routes": {"open": {"authentication": "own"}}}]
+UPGRADE = "Connection: Upgrade\r\nUpgrade: websocket"
+#: The example of RFC 6455.
+WEBSOCKET_KEY = "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ=="
+WEBSOCKET_ACCEPT = "Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo="
+RECEIVED: list[str] = []
+FIRST_PART_READ = threading.Event()
+
+
+class Instance(BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True
+
+    def do_POST(self) -> None:
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        RECEIVED.append(self.path)
+        if self.path == "/crash":
+            self.close_connection = True
+            return
+        headers = {name.lower(): value for name, value in self.headers.items()}
+        content = json.dumps({"path": self.path, "bytes": len(body), **headers}).encode()
+        self.send_response(int(headers.get("respond-status", 200)))
+        for name in ("Location", "Set-Cookie"):
+            for value in self.headers.get_all(f"Respond-{name}", []):
+                self.send_header(name, value)
+        self.send_header("Content-Length", str(len(content)))
+        self.end_headers()
+        self.wfile.write(content)
+
+    def do_GET(self) -> None:
+        self.close_connection = True
+        if self.headers["Upgrade"]:
+            self.wfile.write(f"HTTP/1.1 101 Switching Protocols\r\n{UPGRADE}\r\n{WEBSOCKET_ACCEPT}\r\n\r\n".encode())
+            self.wfile.write(self.rfile.readline().upper())
+            return
+        self.wfile.write(f"HTTP/1.1 200 OK\r\nContent-Type: {self.headers['Respond-Type']}\r\n\r\nfirst\n".encode())
+        self.wfile.write(b"second\n" if FIRST_PART_READ.wait(20) else b"the first part was buffered\n")
+
+    def log_message(self, *arguments: Any) -> None:
+        """Keeps the test's output short."""
+
+
+@dataclass
+class Client:
+    port: int
+    tls: ssl.SSLContext
+
+    @contextlib.contextmanager
+    def open(self, method: str, path: str, body: bytes = b"", **headers: str) -> Iterator[http.client.HTTPResponse]:
+        named = {name.replace("_", "-"): value for name, value in headers.items()}
+        with contextlib.closing(http.client.HTTPSConnection(HOST, self.port, context=self.tls, timeout=60)) as edge:
+            edge.request(method, path, body or None, {"Host": "edge.example", "X-API-Key": KEY, **named})
+            yield edge.getresponse()
+
+    def post(self, path: str, body: bytes = b"", **headers: str) -> tuple[int, dict[str, Any]]:
+        with self.open("POST", path, body, **headers) as response:
+            content = response.read()
+            return response.status, json.loads(content) if content.startswith(b"{") else {}
+
+
+def instance(stack: contextlib.ExitStack) -> int:
+    server = stack.enter_context(ThreadingHTTPServer((HOST, 0), Instance))
+    threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
+    stack.callback(server.shutdown)
+    return server.server_port
+
+
+def silent_port(stack: contextlib.ExitStack) -> int:
+    """Like a host without power: the kernel ignores connections to a listener whose queue is full."""
+    listener = stack.enter_context(socket.create_server((HOST, 0), backlog=0))
+    stack.enter_context(socket.create_connection(listener.getsockname()))
+    return int(listener.getsockname()[1])
+
+
+def route(service: str, port: int, registered_as: str = "") -> str:
+    """What Fabio derives from the registration of a container."""
+    labels = service_labels("shop", service, [80], None, None)
+    prefix, options = labels.container["sutazai.tags"].removeprefix("urlprefix-").split()
+    return f'route add {registered_as or labels.consul_service} {prefix} http://{HOST}:{port}/ opts "{options}"'
+
+
+def start_fabio(directory: Path, stack: contextlib.ExitStack) -> int:
+    port, ui_port, consul_port, relay_port, *closed = free_ports(6)
+    first, second = instance(stack), instance(stack)
+    role = Role(
+        "fabio",
+        {"inventory_hostname": "fabio-1", "platform_address": HOST},
+        applications=APPLICATIONS,
+        fabio_port=port,
+        fabio_ui_port=ui_port,
+        fabio_consul_port=consul_port,
+        fabio_relay_port=relay_port,
+        fabio_tls_enabled=False,
+        __fabio_relay_script_file=str(ROLES / "fabio/files/applications.lua"),
+    )
+    services = {
+        "api": [first, second],
+        "open": [first],
+        "degraded": [*closed, silent_port(stack), first],
+        "down": closed,
+    }
+    routes = [role.value("__fabio_relay_routes"), role.value("__fabio_turn_settings")["route"]]
+    routes += [route(service, each) for service, ports in services.items() for each in ports]
+    routes.append(route("taken", first, registered_as="app-blog-api"))
+    properties, relay = directory / "fabio.properties", directory / "relay.cfg"
+    properties.write_text(role.expression("{{ lookup('ansible.builtin.template', 'fabio.properties.j2') }}"))
+    relay.write_text(role.value("__fabio_consul_settings"))
+    stack.enter_context(running(directory / "relay.log", [HAPROXY, "-f", relay]))
+    command = [FABIO, "-cfg", properties, "-registry.backend", "static", "-registry.static.routes", "\n".join(routes)]
+    fabio = stack.enter_context(running(directory / "fabio.log", command))
+    wait_until_healthy(fabio, Listener(port, stack), directory / "fabio.log")
+    version = Listener(relay_port, stack)
+    eventually(lambda: version.send("GET", "/configuration") == (200, role.value("__fabio_relay_version")))
+    return port
+
+
+@pytest.fixture(scope="module")
+def client(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Client]:
+    directory = tmp_path_factory.mktemp("requests")
+    with contextlib.ExitStack() as stack:
+        port = start_fabio(directory, stack)
+        table = {
+            "consumers": [{"name": "buyer", "keys": [KEY]}],
+            "upstreams": [{"name": "fabio", "hosts": [{"address": HOST, "port": port}]}],
+            "services": [{"name": "agents", "upstreams": [{"name": "fabio"}]}],
+            "routes": [{"name": "agents", "service": "agents", "path": "/api", "strip_path": True}],
+        }
+        fabio = [{"platform_address": HOST, "fabio_port": port, "fabio_tls_enabled": False}]
+        edge = Edge(directory, stack, "envoy", table, APPLICATIONS, fabio)
+        made = Client(edge.balancer.port, ssl.create_default_context(cafile=directory / "ca.crt"))
+        eventually(lambda: made.post("/apps/shop/api/")[0] == 200)
+        yield made
+
+
+def test_a_post_is_delivered_once_although_other_instances_accept_no_connection(client: Client) -> None:
+    paths = [f"/order/{number}?a=%20" for number in range(20)]
+    for path in paths:
+        status, seen = client.post(f"/apps/shop/degraded{path}", b"x" * 2_000_000)
+        assert (status, seen["bytes"], seen["x-forwarded-prefix"]) == (200, 2_000_000, "/apps/shop/degraded")
+    assert [path for path in RECEIVED if path.startswith("/order/")] == paths
+
+
+def test_a_delivered_post_is_never_sent_again(client: Client) -> None:
+    assert client.post("/apps/shop/api/crash")[0] == 502
+    assert client.post("/apps/shop/api/busy", Respond_Status="503")[0] == 503
+    assert (RECEIVED.count("/crash"), RECEIVED.count("/busy")) == (1, 1)
+
+
+@pytest.mark.parametrize("service", ["down", "unknown", "taken"])
+def test_a_service_without_a_reachable_instance_of_its_own_gets_503(client: Client, service: str) -> None:
+    assert client.post(f"/apps/shop/{service}/")[0] == 503
+
+
+def test_the_service_sees_the_public_address_and_the_real_client(client: Client) -> None:
+    forged = {"X_Real_IP": "192.0.2.1", "X_Forwarded_Prefix": "/x", "X_Forwarded_Port": "1", "X_Sutazai_Tried": "x"}
+    seen = client.post("/apps/shop/api", **forged)[1]
+    assert (seen["path"], seen["host"], seen["x-forwarded-prefix"]) == ("/", "edge.example", "/apps/shop/api")
+    assert (seen["x-real-ip"], seen["x-forwarded-proto"]) == (HOST, "https")
+    assert not {"forwarded", "x-forwarded-port", "x-api-key", "x-sutazai-identity"} & set(seen)
+
+
+@pytest.mark.parametrize(
+    ("name", "sent", "public"),
+    [
+        ("Location", "/login?next=/a,b", "/apps/shop/api/login?next=/a,b"),
+        ("Location", "http://edge.example/docs/", "https://edge.example/apps/shop/api/docs/"),
+        ("Location", "/apps/shop/web/", "/apps/shop/web/"),
+        ("Location", "https://login.example/a", "https://login.example/a"),
+        ("Location", "//login.example/a", "//login.example/a"),
+        ("Location", "next", "next"),
+        ("Set-Cookie", "id=1; Path=/; HttpOnly", "id=1; Path=/apps/shop; HttpOnly"),
+        ("Set-Cookie", "id=1; path=/admin", "id=1; path=/apps/shop/api/admin"),
+        ("Set-Cookie", "id=1; Path=/apps/shop/api", "id=1; Path=/apps/shop/api"),
+        ("Set-Cookie", "__Host-id=1; Path=/; Secure", "__Host-id=1; Path=/; Secure"),
+    ],
+)
+def test_redirects_and_cookies_get_the_prefix(client: Client, name: str, sent: str, public: str) -> None:
+    with client.open("POST", "/apps/shop/api/", b"", **{f"Respond-{name}": sent}) as response:
+        assert response.headers.get_all(name) == [public]
+
+
+@pytest.mark.parametrize("kind", ["text/event-stream", "application/x-ndjson"])
+def test_a_response_is_streamed(client: Client, kind: str) -> None:
+    FIRST_PART_READ.clear()
+    with client.open("GET", "/apps/shop/api/", Respond_Type=kind) as response:
+        assert response.readline() == b"first\n"
+        FIRST_PART_READ.set()
+        assert response.read() == b"second\n"
+
+
+@pytest.mark.parametrize("service", ["api", "open"])
+def test_a_websocket_carries_data_in_both_directions(client: Client, service: str) -> None:
+    upgrade = f"{UPGRADE}\r\n{WEBSOCKET_KEY}"
+    with client.tls.wrap_socket(socket.create_connection((HOST, client.port), 60), server_hostname=HOST) as edge:
+        edge.sendall(f"GET /apps/shop/{service}/ HTTP/1.1\r\nHost: e\r\nX-API-Key: {KEY}\r\n{upgrade}\r\n\r\n".encode())
+        with edge.makefile("rb") as stream:
+            assert stream.readline().split()[1] == b"101"
+            http.client.parse_headers(stream)
+            edge.sendall(b"hello\n")
+            assert stream.readline() == b"HELLO\n"
+
+
+@pytest.mark.parametrize("path", ["../api/", "%2e%2E/api/", "..%2fapi/", "..;/api/", "%252e%252e/api/", "..\\api/"])
+def test_a_path_cannot_leave_a_service_that_needs_no_key(client: Client, path: str) -> None:
+    assert client.post("/apps/shop/open/", X_API_Key="wrong")[0] == 200
+    assert client.post("/apps/shop/api/", X_API_Key="wrong")[0] == 401
+    assert client.post(f"/apps/shop/open/{path}", X_API_Key="wrong")[0] == 400
+
+
+def test_another_route_with_strip_path_does_not_lead_to_an_application(client: Client) -> None:
+    assert client.post("/api/apps/shop/api/stripped")[0] == 403
+    assert "/stripped" not in RECEIVED
