@@ -247,7 +247,7 @@ components:
           - {held_by: [fabio], ports: [fabio_port],
              purpose: requests, sources: [gateways, fabio], tls: true, auth: none (the agent checks the signed identity)}
           - {held_by: [fabio], ports: [fabio_ui_port]}
-          - {held_by: [haproxy], ports: [fabio_consul_port]}
+          - {held_by: [haproxy], ports: [fabio_consul_port, fabio_relay_port]}
         units: [fabio, sutazai-guard-fabio-consul]
         drain_steps: {drain: 20}
         token_at_start: true
