@@ -29,6 +29,10 @@ options:
     description: Whether to remove the networks of absent applications, and then their rules. Remove their services first.
     type: bool
     default: false
+  verify:
+    description: Whether to fail if the host differs from the wanted state, instead of changing the host.
+    type: bool
+    default: false
   wait_seconds:
     description: Time to wait for containers to release the networks that are removed.
     type: int
@@ -138,7 +142,7 @@ def converge(module: AnsibleModule) -> tuple[list[str], dict[str, str]]:
         "the gateway addresses differ from the inventory": addresses != set(gateways),
     }
     differences = [text for text, differs in checks.items() if differs]
-    if not module.check_mode:
+    if not (module.check_mode or module.params["verify"]):
         remove(module, engine, unwanted)
         if differences:
             for warning in other_firewalls():
@@ -158,6 +162,7 @@ def main() -> None:
             "manager": {"type": "bool", "default": False},
             "encrypted": {"type": "bool", "default": True},
             "remove_absent": {"type": "bool", "default": False},
+            "verify": {"type": "bool", "default": False},
             "wait_seconds": {"type": "int", "default": 120},
             **CONNECTION_ARGUMENTS,
         },
@@ -167,6 +172,11 @@ def main() -> None:
         differences, diff = converge(module)
     except (EngineRefused, EngineUnreachable) as error:
         module.fail_json(msg=f"Cannot manage the applications' networks: {error}")
+    if differences and module.params["verify"]:
+        module.fail_json(
+            msg=f"The applications' networks are out of date: {'; '.join(differences)}. "
+            "Run the playbook sutazai.platform.applications."
+        )
     module.exit_json(changed=bool(differences), differences=differences, **({"diff": diff} if module._diff else {}))
 
 

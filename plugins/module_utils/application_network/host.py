@@ -11,12 +11,20 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from ..firewall.host import NFT, read, write
+from ..firewall.host import NFT, Table, read, write
 from .rules import TABLE
 
 SAVED = Path("/etc/sutazai-applications.nft")
 UNIT = Path("/etc/systemd/system/sutazai-application-network.service")
 LINKS = [UNIT.parent / name / UNIT.name for name in ("docker.service.requires", "multi-user.target.wants")]
+DROP_IN = UNIT.parent / "nftables.service.d/sutazai-applications.conf"
+DROP_IN_TEXT = f"""# Managed by the Ansible role sutazai.platform.application_network.
+# This service deletes all tables when it starts, reloads or stops. Containers keep running, so their rules must return.
+[Service]
+ExecStartPost=-{NFT} -f {SAVED}
+ExecReload=-{NFT} -f {SAVED}
+ExecStopPost=-{NFT} -f {SAVED}
+"""
 IP = "/bin/ip"
 ADDRESS_LABEL = "lo:apps"
 ENCRYPTION_OPTIONS = ("CONFIG_XFRM_USER", "CONFIG_INET_ESP", "CONFIG_CRYPTO_GCM")
@@ -64,15 +72,9 @@ def missing_for_encryption() -> list[str]:
     return [option for option in ENCRYPTION_OPTIONS if text and f"\n{option}=" not in text]
 
 
-class Host:
+class Host(Table):
     def __init__(self, module: Any) -> None:
-        self.module = module
-
-    def run(self, *command: str, stdin: str | None = None) -> str:
-        code, output, error = self.module.run_command(list(command), data=stdin)
-        if code:
-            self.module.fail_json(msg=f"`{' '.join(command)}` failed: {(error or output).strip()}")
-        return str(output)
+        super().__init__(module, TABLE)
 
     def query(self, *arguments: str) -> list[Any]:
         """Empty on a new host, which has no `ip` yet."""
@@ -82,22 +84,11 @@ class Host:
         found = (one for link in self.query("address", "show", "dev", "lo") for one in link["addr_info"])
         return {one["local"] for one in found if one.get("label") == ADDRESS_LABEL}
 
-    def loaded(self) -> str:
-        if not os.path.exists(NFT) or f"table {TABLE}" not in self.run(NFT, "list", "tables").splitlines():
-            return ""
-        return self.run(NFT, "--stateless", "list", "table", *TABLE.split())
-
-    def normalized(self, ruleset: str) -> str:
-        """The ruleset as `loaded` would return it. Loading it into an empty network namespace also validates it."""
-        if not ruleset or not os.path.exists(NFT):
-            return ruleset
-        script = f"{NFT} -f - && {NFT} --stateless list table {TABLE}"
-        return self.run("unshare", "--net", "sh", "-c", script, stdin=ruleset)
-
     def is_saved(self, ruleset: str, gateways: Sequence[str]) -> bool:
         if not ruleset:
-            return not SAVED.exists() and not UNIT.exists()
-        return read(SAVED) == ruleset and read(UNIT) == unit_text(gateways) and all(map(Path.is_symlink, LINKS))
+            return not any(map(Path.exists, (SAVED, UNIT, DROP_IN)))
+        files = {SAVED: ruleset, UNIT: unit_text(gateways), DROP_IN: DROP_IN_TEXT}
+        return all(read(path) == text for path, text in files.items()) and all(map(Path.is_symlink, LINKS))
 
     def apply(self, ruleset: str, gateways: Sequence[str]) -> None:
         """An address exists only while its rules are loaded. An empty ruleset removes everything."""
@@ -112,10 +103,13 @@ class Host:
         if not self.is_saved(ruleset, gateways):
             write(SAVED, ruleset)
             write(UNIT, unit_text(gateways))
+            DROP_IN.parent.mkdir(mode=0o755, exist_ok=True)
+            write(DROP_IN, DROP_IN_TEXT)
             self.run("systemctl", "enable", UNIT.name)  # also reloads systemd
         self.run("systemctl", "start", UNIT.name)  # a restart would also restart Docker
 
     def remove(self) -> None:
+        DROP_IN.unlink(missing_ok=True)
         if UNIT.exists():
             self.run("systemctl", "disable", UNIT.name)
             # Without this job mode, systemd would also stop the units that require this one.

@@ -12,6 +12,8 @@ from ..firewall.ruleset import APPLICATION_MARK, EPHEMERAL_PORTS
 TABLE = "inet sutazai_applications"
 #: The platform's PostgreSQL listens on port 5432 of every address, so an application's PgBouncer listens on this port.
 PGBOUNCER_PORT = 15432
+#: A node passes the packets that it receives on this port to any overlay network that is not encrypted.
+VXLAN_PORT = 4789
 ALLOW = f"meta mark set meta mark | {APPLICATION_MARK} accept"
 REJECT = "counter reject with icmpx type admin-prohibited"
 ESTABLISHED = "ct state established,related accept"
@@ -69,6 +71,7 @@ def _egress(applications: Sequence[Application], nodes: Sequence[str]) -> Iterat
     yield f"ct status dnat {REJECT}"
     if nodes:
         yield f"ip daddr {_networks(nodes)} meta l4proto {{ tcp, udp }} th dport {EPHEMERAL_PORTS} {REJECT}"
+        yield f"ip daddr {_networks(nodes)} udp dport {VXLAN_PORT} {REJECT}"
     for one in applications:
         for rule in one["egress"]:
             if rule["destinations"]:

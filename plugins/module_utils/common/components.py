@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import functools
 import os
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from typing import Any
 
@@ -198,10 +198,14 @@ def roles_on(groups: Groups, host: str, chosen: str = "") -> list[Role]:
     return [role for _component, role, _speaks in _here(groups, host, chosen)]
 
 
-def _enabled(role: Role, variables: Mapping[str, Any]) -> bool:
-    values = (variables.get(name) for name in (role.only_if, role.or_if) if name)
-    # An INI inventory and -e give strings instead of booleans.
-    return any(value and not (isinstance(value, str) and value.lower() in FALSE_STRINGS) for value in values)
+def is_on(value: Any) -> bool:
+    """Whether a variable is set, and neither empty nor false. An INI inventory and -e give strings instead of booleans."""
+    return bool(value) and not (isinstance(value, str) and value.lower() in FALSE_STRINGS)
+
+
+def is_enabled(role: Role, variable: Callable[[str], Any]) -> bool:
+    """Whether a host in the role's groups runs the role. `variable` returns the host's value for a name."""
+    return not role.only_if or any(is_on(variable(name)) for name in (role.only_if, role.or_if) if name)
 
 
 def roles_with(
@@ -230,7 +234,7 @@ def roles_with(
         }
         for component, role, speaks in _here(groups, host, chosen)
         if has(role.name, entry)
-        and (not role.only_if or not host or hostvars is None or _enabled(role, hostvars[host]))
+        and (not host or hostvars is None or is_enabled(role, lambda name: hostvars[host].get(name)))
         and (entry not in OF_THE_FIRST_GROUP or not host or host in groups.get(role.groups[0], ()))
     ]
 

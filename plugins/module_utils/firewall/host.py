@@ -87,9 +87,11 @@ def other_firewalls() -> list[str]:
     ]
 
 
-class Firewall:
-    def __init__(self, module: Any) -> None:
-        self.module = module
+class Table:
+    """One nftables table on this host."""
+
+    def __init__(self, module: Any, name: str) -> None:
+        self.module, self.name = module, name
 
     def run(self, *command: str, stdin: str | None = None) -> str:
         code, output, error = self.module.run_command(list(command), data=stdin)
@@ -99,16 +101,21 @@ class Firewall:
 
     def loaded(self, *options: str) -> str:
         """The table in the kernel, without counters. Empty if there is none."""
-        if not os.path.exists(NFT) or f"table {TABLE}" not in self.run(NFT, "list", "tables").splitlines():
+        if not os.path.exists(NFT) or f"table {self.name}" not in self.run(NFT, "list", "tables").splitlines():
             return ""
-        return self.run(NFT, "--stateless", *options, "list", "table", *TABLE.split())
+        return self.run(NFT, "--stateless", *options, "list", "table", *self.name.split())
 
     def normalized(self, ruleset: str) -> str:
         """The ruleset as `loaded` would return it. Loading it into an empty network namespace also validates it."""
-        if not os.path.exists(NFT):
+        if not ruleset or not os.path.exists(NFT):
             return ruleset
-        script = f"{NFT} -f - && {NFT} --stateless list table {TABLE}"
+        script = f"{NFT} -f - && {NFT} --stateless list table {self.name}"
         return self.run("unshare", "--net", "sh", "-c", script, stdin=ruleset)
+
+
+class Firewall(Table):
+    def __init__(self, module: Any) -> None:
+        super().__init__(module, TABLE)
 
     def sshd_ports(self) -> set[int]:
         """Empty if the host has no sshd that reports its configuration."""

@@ -89,7 +89,12 @@ class Platform:
         return bool(self.variable(host, "applications", ""))
 
     def roles(self, host: str) -> list[components.Role]:
-        return components.roles_on(self.groups, host, self.variable(host, "gateway_engine", "") or "")
+        """The roles that the host runs. The firewall always counts, so that no ruleset lacks its SSH rule."""
+        return [
+            role
+            for role in components.roles_on(self.groups, host, self.variable(host, "gateway_engine", "") or "")
+            if role.name == "firewall" or components.is_enabled(role, lambda name: self.variable(host, name, ""))
+        ]
 
     def ports(self, host: str, role: str, entry: components.Ports) -> tuple[str, ...] | None:
         """The ports of an entry on a host, or None if the entry opens nothing there."""
@@ -113,8 +118,6 @@ class Platform:
 
 def inbound(platform: Platform, host: str) -> Iterator[Rule]:
     for role in platform.roles(host):
-        if role.only_if == "applications" and not platform.has_applications(host):
-            continue
         for entry in role.ports:
             if not entry.sources or (ports := platform.ports(host, role.name, entry)) is None:
                 continue
@@ -226,6 +229,6 @@ def policy(platform: Platform, host: str) -> Policy:
         hosts=platform.group("all"),
         trusted=trusted,
         runs_agents="agent" in roles,
-        runs_applications="application_network" in roles and platform.has_applications(host),
+        runs_applications="application_network" in roles,
         container_resolver=settings.address("docker_dns_address", resolver) if resolver else "",
     )

@@ -8,10 +8,10 @@ argument_specs:
         services, its stores, the host's DNS forwarder and its C(egress) list. The table does not depend on C(firewall_enabled).
     options: &options
       application_network_applications:
-        description: The applications, as the lookup C(sutazai.platform.applications) returns them.
+        description: The applications, with their secrets. The default is the result of the lookup C(sutazai.platform.applications).
         type: list
         elements: dict
-        default: "{{ query('sutazai.platform.applications', 'stores') }}"
+        no_log: true
       application_network_encrypted:
         description: Whether the overlay networks use IPsec. It cannot be changed while an application is deployed.
         type: bool

@@ -4,4 +4,5 @@
     policy: "{{ __application_network_policy }}"
     manager: "{{ __application_network_is_manager }}"
     encrypted: "{{ application_network_encrypted }}"
-  when: __application_network_found.differences | length > 0
+  register: __application_network_found # also if skipped, so that a result of preflight.yml is used only once
+  when: not __application_network_is_current

@@ -2,4 +2,4 @@
 - name: Install the nftables package
   sutazai.platform.packages:
     name: [nftables, iproute2]
-  when: __application_network_found.differences | length > 0
+  when: not __application_network_is_current

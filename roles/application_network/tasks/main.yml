@@ -1,7 +1,5 @@
 ---
-- name: Validate the applications' networks
-  ansible.builtin.import_tasks: preflight.yml
-  tags: [application_network, application_network_preflight, application_network_install, application_network_configure] # the other steps need its result
+# The module validates the settings before its first change, so preflight.yml is optional.
 - name: Install nftables
   ansible.builtin.import_tasks: install.yml
   tags: [application_network, application_network_install]

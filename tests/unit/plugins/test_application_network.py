@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
+
 import pytest
 from ansible.errors import AnsibleError
-from ansible_collections.sutazai.platform.plugins.module_utils.application_network import networks, rules
+from ansible_collections.sutazai.platform.plugins.module_utils.application_network import host, networks, rules
+from ansible_collections.sutazai.platform.plugins.modules import application_network
 
 from tests.unit.plugins.test_firewall_policy import ADDRESS, lookup
 
@@ -50,11 +53,12 @@ def test_the_policy_contains_no_passwords():
     assert "hidden" not in str(lookup("agents", "applications", [shop]))
 
 
-def test_egress_resolves_groups_and_never_opens_published_ports():
+def test_egress_resolves_groups_and_never_opens_published_ports_or_the_overlays():
     lines = chain("egress", application(egress=[{"ports": ["1-65535"], "destinations": ["monitoring"]}]))
     assert "32768-60999" in lines[1] and lines[1].endswith(rules.REJECT)
-    assert f"ip daddr {{ {ADDRESS['monitoring']}/32 }} tcp dport 1-65535" in lines[2]
-    assert lines[3:] == [rules.REJECT]
+    assert lines[2].endswith(f"udp dport 4789 {rules.REJECT}")
+    assert f"ip daddr {{ {ADDRESS['monitoring']}/32 }} tcp dport 1-65535" in lines[3]
+    assert lines[4:] == [rules.REJECT]
 
 
 @pytest.mark.parametrize("destination", ["::/0", "example.com", 7])
@@ -109,3 +113,37 @@ def test_a_network_that_docker_cannot_release_does_not_count_as_deployed():
     assert networks.without_leftovers([config], set()) == []
     assert networks.without_leftovers([config], {"172.28.0.1"}) == [config]
     assert networks.without_leftovers([config, bridge], set()) == [config, bridge]
+
+
+@pytest.fixture
+def simulated_host(tmp_path, monkeypatch):
+    """A module whose commands are only recorded, on a host whose files are in a temporary directory."""
+    for name in ("SAVED", "UNIT", "DROP_IN"):
+        monkeypatch.setattr(host, name, tmp_path / getattr(host, name).name)
+    monkeypatch.setattr(host, "LINKS", [])
+    commands = []
+
+    def run_command(command, data=None):
+        commands.append(command)
+        return 0, "[]" if "-json" in command else "", ""
+
+    return SimpleNamespace(run_command=run_command, commands=commands, check_mode=False)
+
+
+def test_the_rules_return_after_nftables_service_deletes_them(simulated_host):
+    machine = host.Host(simulated_host)
+    machine.apply("rules", ["172.28.0.1"])
+    assert machine.is_saved("rules", ["172.28.0.1"])
+    keys = [line.partition("=")[0] for line in host.DROP_IN.read_text().splitlines() if "nft -f" in line]
+    assert keys == ["ExecStartPost", "ExecReload", "ExecStopPost"]
+    machine.apply("", [])
+    assert list(host.SAVED.parent.iterdir()) == []
+
+
+def test_verifying_reports_the_differences_and_changes_nothing(simulated_host, monkeypatch):
+    monkeypatch.setattr(application_network, "Engine", lambda socket: SimpleNamespace(get=lambda path: []))
+    options = {"manager": True, "encrypted": False, "remove_absent": False, "verify": True, "socket": ""}
+    simulated_host.params = {"policy": lookup("agents", "applications", [application()]), **options}
+    assert "the network shop_default is missing" in application_network.converge(simulated_host)[0]
+    assert not host.SAVED.exists()
+    assert not [command for command in simulated_host.commands if "replace" in command or "systemctl" in command]

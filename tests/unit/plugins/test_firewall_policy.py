@@ -79,7 +79,9 @@ def test_a_port_is_open_only_to_its_sources(host, port, sources):
 
 
 def test_vrrp_and_overlay_traffic_stay_within_their_groups():
-    assert allowed(rules("load_balancers"), None, protocol="112") == {"load_balancers"}
+    for name in ("platform_vip", "keepalived_virtual_address"):
+        assert allowed(rules("load_balancers", **{name: "10.0.1.1"}), None, protocol="112") == {"load_balancers"}
+    assert allowed(rules("load_balancers"), None, protocol="112") == set()
     nodes = {"agents", "agents_removed", "swarm_managers", "swarm_managers_removed"}
     assert allowed(rules("agents"), 4789, protocol="udp") == nodes
 
