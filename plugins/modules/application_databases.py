@@ -60,6 +60,10 @@ options:
     type: list
     elements: str
     default: []
+  reserved_connections:
+    description: The module fails unless this many of the server's C(max_connections) remain in addition to the listed roles' limits.
+    type: int
+    default: 0
   login_unix_socket:
     description: Directory of the server's Unix socket.
     type: path
@@ -127,6 +131,7 @@ ARGUMENTS = {
         "required_if": [("state", "present", ["password", "connection_limit"])],
     },
     "expected_extensions": {"type": "list", "elements": "str", "default": []},
+    "reserved_connections": {"type": "int", "default": 0},
     "login_unix_socket": {"type": "path", "default": "/var/run/postgresql"},
     "login_port": {"type": "int", "default": 5432},
     "login_user": {"type": "str", "default": "postgres"},
@@ -143,11 +148,14 @@ def apply(module: RedactingModule) -> Iterator[str]:
     if cluster.session.replica():
         raise DatabaseError("The server is a read-only replica. Run this module on the leader.")
     problems = list(cluster.problems(databases, options["expected_extensions"] if module.check_mode else []))
-    if any(database["state"] == "present" for database in databases) and not cluster.confines_applications():
-        if module.check_mode:  # the role patroni has not written the rules either
-            module.warn(NOT_CONFINED)
-        else:
-            problems.append(NOT_CONFINED)
+    if any(database["state"] == "present" for database in databases):
+        unprepared = [] if cluster.confines_applications() else [NOT_CONFINED]
+        unprepared += cluster.connection_problems(databases, options["reserved_connections"])
+        for problem in unprepared:
+            if module.check_mode:  # the role patroni has not made its changes either
+                module.warn(problem)
+            else:
+                problems.append(problem)
     if problems:
         raise DatabaseError("\n".join(problems))
     for database in databases:

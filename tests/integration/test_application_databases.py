@@ -8,11 +8,14 @@ import socket
 import subprocess
 import time
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
+from pathlib import Path
 from typing import Any
 
 import psycopg
 import pytest
+from ansible_collections.sutazai.platform.plugins.module_utils.postgresql.application_settings import databases
 
 from tests.integration.modules import run_module
 from tests.integration.ports import free_ports
@@ -52,10 +55,12 @@ def server() -> Iterator[Server]:
         started.stop()
 
 
-def apply(server: Server, name: str, check: bool = False, **options: Any) -> dict[str, Any]:
+def apply(server: Server, name: str, check: bool = False, reserved: int = 0, **options: Any) -> dict[str, Any]:
     database = {"name": name, "password": PASSWORD, "connection_limit": 5, **options}
     login = {"login_unix_socket": str(server.directory), "login_port": server.port}
-    return run_module("application_databases", {"databases": [database], **login}, check)
+    return run_module(
+        "application_databases", {"databases": [database], "reserved_connections": reserved, **login}, check
+    )
 
 
 def query(server: Server, user: str, database: str, statement: str) -> list[Any]:
@@ -79,6 +84,23 @@ def test_scripts_run_once_and_a_failed_script_runs_again(server: Server) -> None
     assert query(server, "app_a", "app_a", "SELECT step FROM steps") == [("app_a",), ("1",)]
 
 
+def test_a_dump_and_statements_that_reject_transactions_run(server: Server, tmp_path: Path) -> None:
+    with connect(server.login()) as connection:
+        connection.execute("CREATE ROLE acme")
+        connection.execute("CREATE EXTENSION citext; CREATE TABLE items AS SELECT 'A;b'::citext AS name")
+        connection.execute("ALTER TABLE items OWNER TO acme")
+        login = [f"--host={server.directory}", f"--port={server.port}", "--username=postgres"]
+        subprocess.run([server.programs / "pg_dump", *login, "--inserts", f"--file={tmp_path}/1.sql"], check=True)
+        connection.execute("DROP TABLE items; DROP ROLE acme")
+    (tmp_path / "2.sql").write_text(
+        "\\c acme\nCREATE INDEX CONCURRENTLY ON items (name); ALTER USER acme SET work_mem = '7MB'; VACUUM ANALYZE;"
+    )
+    (database,) = databases([application("dump", init_files=sorted(tmp_path.glob("*.sql")))], 5)
+    assert "msg" not in apply(server, reserved=95, **database)
+    found = query(server, "app_dump", "app_dump", "SELECT name = 'a;B', current_setting('work_mem') FROM items")
+    assert found == [(True, "7MB")]
+
+
 def test_a_database_is_private_and_not_exported_until_it_is_deleted(server: Server) -> None:
     assert apply(server, "app_b")["changed"]
     with connect(server.login()) as connection:
@@ -96,11 +118,12 @@ def test_a_database_is_private_and_not_exported_until_it_is_deleted(server: Serv
 def test_missing_prerequisites_fail_before_any_change(server: Server) -> None:
     write_hba(server, [])
     try:
-        result = apply(server, "app_c", extensions=["missing"])
+        result = apply(server, "app_c", reserved=96, extensions=["missing"])
     finally:
         write_hba(server, application_rules())
     assert "extension missing of app_c is not available" in result["msg"]
-    assert "Run site.yml" in result["msg"]
+    assert "pg_hba.conf has no rules" in result["msg"]
+    assert "patroni_max_connections at 101 or more" in result["msg"]
     assert not result["changed"]
 
 
@@ -150,3 +173,38 @@ def test_a_client_uses_the_compose_credentials_and_listen(server: Server, trust:
         if not trust:
             with pytest.raises(psycopg.OperationalError, match="authentication failed"):
                 psycopg.connect(address, password="wrong")
+
+
+@pytest.mark.skipif(not shutil.which("pgbouncer"), reason="PgBouncer is not installed")
+def test_a_startup_parameter_is_ignored_only_with_consent(server: Server) -> None:
+    assert "msg" not in apply(server, "app_shop")
+    store = application(trust=True, ignore_startup_parameters=["options"])["stores"]["postgresql"]
+    login = {"host": "127.0.0.1", "user": "acme", "dbname": "acme", "options": "-c jit=off"}
+    with pgbouncer(server, store) as port, psycopg.connect(**login, port=port) as connection:
+        assert connection.execute("SELECT 1").fetchall() == [(1,)]
+    with (
+        pgbouncer(server, store | {"ignore_startup_parameters": []}) as port,
+        pytest.raises(psycopg.OperationalError, match="unsupported startup parameter"),
+    ):
+        psycopg.connect(**login, port=port)
+
+
+@pytest.mark.skipif(not shutil.which("pgbouncer"), reason="PgBouncer is not installed")
+def test_clients_leave_a_demoted_leader_and_return_after_a_promotion(server: Server) -> None:
+    assert "msg" not in apply(server, "app_shop")
+    with pgbouncer(server, application(trust=True)["stores"]["postgresql"]) as port:
+        address = f"host=127.0.0.1 port={port} user=acme dbname=acme"
+        with psycopg.connect(address, autocommit=True) as listener:
+            listener.execute("LISTEN events")
+            (server.data / "standby.signal").touch()
+            server.crash()
+            with pytest.raises(psycopg.OperationalError):
+                listener.execute("SELECT 1")
+        with psycopg.connect(address, autocommit=True) as client, ThreadPoolExecutor() as pool:
+            waiting = pool.submit(client.execute, "SELECT pg_is_in_recovery()")
+            try:
+                while not waiting.done() and "pg_terminate_backend" not in (server.directory / "log").read_text():
+                    time.sleep(0.02)
+            finally:
+                query(server, "postgres", "postgres", "SELECT pg_promote()")
+            assert waiting.result().fetchall() == [(False,)]

@@ -39,7 +39,7 @@ class Cluster:
 
     def _as_superuser(self, database: str) -> Session:
         # The database's owner can set defaults for these parameters, which must not apply to the superuser.
-        options = "-c search_path=pg_catalog -c role=none -c default_transaction_read_only=off"
+        options = "-c search_path=pg_catalog -c role=none -c default_transaction_read_only=off -c statement_timeout=0"
         return Session(**self.address, user=self.superuser, dbname=database, options=options)
 
     def _change(self, *statements: str) -> None:
@@ -77,6 +77,18 @@ class Cluster:
                     f"The extension {extension} of {name} is not available. {remedy}Install it on every PostgreSQL "
                     "member, or run the application's own server with stores: {<service>: none}."
                 )
+
+    def connection_problems(self, databases: Sequence[Database], reserved: int) -> Iterator[str]:
+        """The role of an application that is not listed has no PgBouncer, so it does not count."""
+        limits = sum(database["connection_limit"] for database in databases if database["state"] == "present")
+        allowed = int(self.session.rows("SHOW max_connections")[0][0])
+        if limits + reserved > allowed:
+            yield (
+                f"PostgreSQL accepts {allowed} connections, but the applications may open {limits} and the platform "
+                f"needs {reserved} (application_postgresql_reserved_connections). Run site.yml with "
+                f"patroni_max_connections at {limits + reserved} or more, or lower "
+                "application_postgresql_max_connections."
+            )
 
     def delete(self, name: str) -> Iterator[str]:
         if self._owner(name):

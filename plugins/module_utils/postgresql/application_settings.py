@@ -8,50 +8,14 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from ..applications.names import database_name
+from . import init_scripts
+
 Application = Mapping[str, Any]
 
-KEYS = ("extensions", "max_connections", "skip_init_files")
+KEYS = ("extensions", "ignore_startup_parameters", "max_connections", "skip_init_files")
 _NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}")
-# Comments and string constants, in which a keyword or a backslash means nothing. Quoted identifiers are kept.
-_TEXT = re.compile(
-    r"""(?P<identifier>"[^"]*")|--[^\n]*|/\*.*?\*/|(?<!\w)[eE]'(?:[^'\\]|\\.|'')*'|'[^']*'|(?P<tag>\$\w*\$).*?(?P=tag)""",
-    re.DOTALL,
-)
-_EXTENSION = re.compile(
-    r'\bCREATE\s+EXTENSION\s+(?P<optional>IF\s+NOT\s+EXISTS\s+)?(?P<name>"[^"]+"|\w+)(?P<options>[^;]*)', re.IGNORECASE
-)
-_OTHER_SCHEMA = re.compile(r'\bSCHEMA\s+(?!\s|"?public\b)', re.IGNORECASE)
-
-
-def _code(script: str) -> str:
-    """The script with spaces in place of its comments and strings, so that positions stay the same."""
-    return _TEXT.sub(lambda found: found["identifier"] or " " * len(found[0]), script)
-
-
-def extensions_in(script: str) -> list[str]:
-    names = [found["name"] for found in _EXTENSION.finditer(_code(script))]
-    return [name.strip('"') if name.startswith('"') else name.lower() for name in names]
-
-
-def with_optional_extensions(script: str) -> str:
-    """Adds IF NOT EXISTS to CREATE EXTENSION, because the superuser creates the extensions before the script runs."""
-    for found in reversed(list(_EXTENSION.finditer(_code(script)))):
-        if not found["optional"]:
-            script = f"{script[: found.start('name')]}IF NOT EXISTS {script[found.start('name') :]}"
-    return script
-
-
-def with_real_names(script: str, store: Mapping[str, Any]) -> str:
-    """Replaces the Compose file's user and database name where a statement grants privileges or sets an owner."""
-    places = (
-        (r"\b(?:ON|ALTER)\s+DATABASE", store["client_database"], store["database"]),
-        (r"\b(?:OWNER\s+TO|AUTHORIZATION|FOR\s+(?:ROLE|USER)|GRANT\b[^;]*?\bTO)", store["client_user"], store["user"]),
-    )
-    for keywords, name, real_name in places:
-        pattern = rf'{keywords}\s+(?P<name>"{re.escape(name)}"|{re.escape(name)}\b)'
-        for found in reversed(list(re.finditer(pattern, _code(script), re.IGNORECASE))):
-            script = script[: found.start("name")] + real_name + script[found.end("name") :]
-    return script
+_PARAMETER = re.compile(r"[A-Za-z_][A-Za-z0-9_.]*")
 
 
 def _settings(application: Application) -> Any:
@@ -74,20 +38,16 @@ def _scripts(application: Application) -> list[tuple[str, str]]:
     ]
 
 
-def _script_problem(path: Path) -> str:
+def _script_problem(application: Application, path: Path) -> str:
     if path.suffix != ".sql":
         return "is not a .sql file"
     try:
-        code = _code(path.read_text(encoding="utf-8-sig"))
+        script = init_scripts.adapted(path.read_text(encoding="utf-8-sig"), application["stores"]["postgresql"])
     except (OSError, UnicodeDecodeError) as error:
         return f"cannot be read as UTF-8 text ({type(error).__name__})"
-    if "\\" in code:
-        return "has a psql command that starts with a backslash, or data for COPY"
-    if re.search(r"(?:^|;)\s*(?:CREATE\s+(?:DATABASE|ROLE|USER(?!\s+MAPPING))|ALTER\s+SYSTEM)\b", code, re.IGNORECASE):
-        return "creates a database or a role, or changes the server's settings"
-    if any(_OTHER_SCHEMA.search(found["options"]) for found in _EXTENSION.finditer(code)):
-        return "creates an extension in a schema other than public"
-    return ""
+    if "dblink" in init_scripts.extensions(script) and "dblink" not in _settings(application).get("extensions", []):
+        return "creates dblink, whose connections bypass `egress`. To allow that, list it in postgresql.extensions"
+    return init_scripts.problem(script)
 
 
 def _setting_problems(settings: Any) -> Iterator[str]:
@@ -102,6 +62,8 @@ def _setting_problems(settings: Any) -> Iterator[str]:
                 yield f"postgresql.max_connections is {value!r}. Set it to a whole number of at least 1."
         elif not isinstance(value, list) or not all(isinstance(item, str) for item in value):
             yield f"postgresql.{key} is {value!r}. Set it to a list of names."
+        elif key == "ignore_startup_parameters" and not all(map(_PARAMETER.fullmatch, value)):
+            yield f"postgresql.{key} is {value!r}. List only the parameters' names, such as search_path."
 
 
 def _store_problems(application: Application) -> Iterator[str]:
@@ -112,7 +74,7 @@ def _store_problems(application: Application) -> Iterator[str]:
     if not store["trust"] and not re.fullmatch(r"[^\r\n\0]+", store["client_password"]):
         yield "POSTGRES_PASSWORD is empty or has several lines. Set it to one line of text."
     for path in _init_files(application):
-        if problem := _script_problem(path):
+        if problem := _script_problem(application, path):
             yield (
                 f"the init file {path} {problem}. Only plain SQL for the application's own database can run. "
                 f"Change the file, or set postgresql: {{skip_init_files: [{path.name}]}}."
@@ -140,7 +102,7 @@ def _connection_limits(applications: Sequence[Application], total: int) -> dict[
         raise ValueError(
             f"The applications need at least {reserved + sharing} PostgreSQL connections, but "
             f"application_postgresql_max_connections is {total}. Lower postgresql.max_connections of an application, "
-            "or raise platform_postgresql_max_connections."
+            "or raise platform_postgresql_max_connections and run site.yml."
         )
     return {name: limit or (total - reserved) // sharing for name, limit in limits.items()}
 
@@ -151,7 +113,7 @@ def databases(applications: Sequence[Application], max_connections: int) -> list
         raise ValueError("\n".join(found))
     limits = _connection_limits(_with_database(applications), max_connections)
     result: list[dict[str, Any]] = [
-        {"name": f"app_{application['name'].replace('-', '_')}", "state": "absent"}
+        {"name": database_name(application["name"]), "state": "absent"}
         for application in applications
         if application["state"] == "absent" and application["delete_data"]
     ]
@@ -159,7 +121,7 @@ def databases(applications: Sequence[Application], max_connections: int) -> list
         store = application["stores"]["postgresql"]
         scripts = _scripts(application)
         extensions = [*store["extensions"], *_settings(application).get("extensions", [])]
-        extensions += [extension for _name, sql in scripts for extension in extensions_in(sql)]
+        extensions += [extension for _name, sql in scripts for extension in init_scripts.extensions(sql)]
         result.append(
             {
                 "name": store["database"],
@@ -167,10 +129,7 @@ def databases(applications: Sequence[Application], max_connections: int) -> list
                 "password": store["password"],
                 "connection_limit": limits[application["name"]],
                 "extensions": list(dict.fromkeys(extensions)),
-                "scripts": [
-                    {"name": name, "sql": with_real_names(with_optional_extensions(sql), store)}
-                    for name, sql in scripts
-                ],
+                "scripts": [{"name": name, "sql": init_scripts.adapted(sql, store)} for name, sql in scripts],
             }
         )
     return result

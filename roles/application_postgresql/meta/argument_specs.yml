@@ -13,9 +13,13 @@ argument_specs:
         elements: dict
         no_log: true
       application_postgresql_max_connections:
-        description: Number of PostgreSQL connections that all applications together may open. Keep it well below the cluster's C(max_connections).
+        description: Number of PostgreSQL connections that all applications together may open.
         type: int
         default: "{{ platform_postgresql_max_connections | default(200) | int // 2 }}"
+      application_postgresql_reserved_connections:
+        description: Number of PostgreSQL connections that must remain for the platform when the applications use all of theirs.
+        type: int
+        default: "{{ platform_postgresql_max_connections | default(200) }}"
       application_postgresql_leader_name:
         description: DNS name of the leader. The members' certificates must contain it.
         type: str

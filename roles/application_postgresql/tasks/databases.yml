@@ -36,6 +36,7 @@
       sutazai.platform.application_databases:
         databases: "{{ __application_postgresql_databases }}"
         expected_extensions: "{{ ['vector'] if __application_postgresql_pgvector else [] }}"
+        reserved_connections: "{{ application_postgresql_reserved_connections }}"
         login_port: "{{ application_postgresql_server_port }}"
         login_user: "{{ application_postgresql_superuser }}"
       delegate_to: "{{ __application_postgresql_cluster.leader | default(inventory_hostname, true) }}"

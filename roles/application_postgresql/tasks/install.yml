@@ -9,7 +9,7 @@
           # Managed by Ansible (sutazai.platform.application_postgresql).
           [Unit]
           ConditionPathExists=/etc/pgbouncer/listen.ini
-  when: "'/usr/sbin/pgbouncer' not in __application_postgresql_found.files | map(attribute='path')"
+  when: "'/usr/sbin/pgbouncer' not in __application_postgresql_paths"
 
 - name: Install PgBouncer and the driver for the health check
   sutazai.platform.packages:

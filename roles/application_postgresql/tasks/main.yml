@@ -5,7 +5,7 @@
   ansible.builtin.import_tasks: remove.yml
 - name: Install PgBouncer for the applications
   ansible.builtin.import_tasks: install.yml
-  when: __application_postgresql_stores | length > 0
+  when: __application_postgresql_stores | length > 0 and not __application_postgresql_installed
 - name: Configure the applications' PgBouncers
   ansible.builtin.import_tasks: configure.yml
   when: __application_postgresql_stores | length > 0

@@ -1,6 +1,7 @@
 ---
 - name: Read the applications
   ansible.builtin.import_tasks: stores.yml
+  when: __application_postgresql_stores is not defined
 
 # PgBouncer closes connections to a replica, so a result comes from the leader.
 - name: Run a test query through each application's PgBouncer

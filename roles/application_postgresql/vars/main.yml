@@ -9,6 +9,12 @@ __application_postgresql_unit_path: /etc/systemd/system/{{ __application_postgre
 __application_postgresql_bookworm: "{{ ansible_facts['distribution_major_version'] | int < 13 }}"
 __application_postgresql_member_addresses: >-
   {{ dict(application_postgresql_members | zip(application_postgresql_members | map('extract', hostvars, 'platform_address'))) }}
+__application_postgresql_paths: "{{ __application_postgresql_found.files | map(attribute='path') | list }}"
+__application_postgresql_instances: "{{ __application_postgresql_paths | select('match', __application_postgresql_directory ~ '/') | map('basename') | list }}"
+# An instance's directory belongs to the system user's group, so the user exists too.
+__application_postgresql_installed: >-
+  {{ __application_postgresql_instances | length > 0
+     and ['/usr/sbin/pgbouncer', '/usr/lib/python3/dist-packages/psycopg2'] is subset(__application_postgresql_paths) }}
 
 __application_postgresql_files: >-
   {%- set private = {'group': __application_postgresql_name, 'mode': '0640'} -%}

@@ -50,7 +50,9 @@ patroni_tags: {}
 # PostgreSQL
 patroni_memory_bytes: 0
 patroni_memory_percent: "{{ 'patroni' | sutazai.platform.memory_percent }}"
-patroni_max_connections: "{{ platform_postgresql_max_connections | default(200) }}"
+patroni_max_connections: >-
+  {{ platform_postgresql_max_connections | default(200) | int * 3 // 2 if applications | default([], true)
+     else platform_postgresql_max_connections | default(200) }}
 patroni_parameters: {}
 patroni_local_parameters: {}
 patroni_slots: {}

@@ -214,9 +214,11 @@ argument_specs:
         type: int
         default: "{{ 'patroni' | sutazai.platform.memory_percent }}"
       patroni_max_connections:
-        description: PostgreSQL's C(max_connections).
+        description: PostgreSQL's C(max_connections). With C(applications), the default is 50 % higher, for their connections.
         type: int
-        default: '{{ platform_postgresql_max_connections | default(200) }}'
+        default: >-
+          {{ platform_postgresql_max_connections | default(200) | int * 3 // 2 if applications | default([], true)
+             else platform_postgresql_max_connections | default(200) }}
       patroni_parameters:
         description: PostgreSQL parameters for all members. They override the role's defaults.
         type: dict

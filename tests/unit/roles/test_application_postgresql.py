@@ -6,6 +6,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.sutazai.platform.plugins.module_utils.application_network.rules import PGBOUNCER_PORT
 from ansible_collections.sutazai.platform.plugins.module_utils.postgresql.application_settings import (
     databases,
     problems,
@@ -62,10 +63,29 @@ def test_a_script_is_adapted_outside_its_comments_and_strings(tmp_path: Path) ->
 
 
 @pytest.mark.parametrize(
+    ("text", "adapted"),
+    [
+        ("\\c acme;\n\\echo it's acme\n\\set ON_ERROR_STOP on\nSELECT 'x'", "\n\n\nSELECT 'x'"),
+        ("CREATE EXTENSION  IF NOT EXISTS plpgsql WITH SCHEMA pg_catalog;", None),
+        ("REVOKE ALL ON t FROM PUBLIC, acme;", "REVOKE ALL ON t FROM PUBLIC, app_shop;"),
+        ("ALTER USER acme IN DATABASE acme SET jit = off", "ALTER USER app_shop IN DATABASE app_shop SET jit = off"),
+        ("ALTER USER acme PASSWORD 'other'; GRANT ALL ON acme TO acme_reader; SELECT vacuum FROM t", None),
+    ],
+)
+def test_a_script_for_psql_and_a_superuser_is_adapted(tmp_path: Path, text: str, adapted: str | None) -> None:
+    (tmp_path / "init.sql").write_text(text)
+    (database,) = databases([application(init_files=[tmp_path / "init.sql"])], 100)
+    assert database["scripts"][0]["sql"] == (adapted or text)
+
+
+@pytest.mark.parametrize(
     ("name", "text", "message"),
     [
         ("init.sh", "true", "is not a .sql file"),
         ("init.sql", "\\c other", "psql command"),
+        ("init.sql", "\\c acme other_user", "psql command"),
+        ("init.sql", "\\echo next \\i other.sql", "psql command"),
+        ("init.sql", "CREATE EXTENSION dblink", "bypass `egress`"),
         ("init.sql", "SELECT 1; CREATE DATABASE other;", "creates a database"),
         ("init.sql", "CREATE EXTENSION hstore WITH SCHEMA extras;", "schema other than public"),
     ],
@@ -86,6 +106,7 @@ def test_an_unsupported_init_file_is_rejected_until_it_is_skipped(
         ({"settings": {"pool": 1}}, "postgresql.pool is unknown"),
         ({"settings": {"max_connections": 0}}, "at least 1"),
         ({"settings": {"extensions": "vector"}}, "list of names"),
+        ({"settings": {"ignore_startup_parameters": ["jit=off"]}}, "only the parameters' names"),
         ({"settings": ["vector"]}, "must be a dictionary"),
         ({"client_database": "pgbouncer"}, "POSTGRES_DB"),
         ({"client_password": "two\nlines"}, "POSTGRES_PASSWORD"),
@@ -100,12 +121,20 @@ def test_the_units_are_valid_and_the_credentials_private(tmp_path: Path) -> None
     files = role_files(application()["stores"]["postgresql"])
     assert [file["mode"] for path, file in files.items() if "172.28.0.1/" in path] == ["0640", "0640"]
     units = {Path(path).name: file["content"] for path, file in files.items() if "@" in path}
+    assert f"ListenStream=%i:{PGBOUNCER_PORT}\n" in units["sutazai-application-postgresql@.socket"]
     units["sutazai-application-network.service"] = "[Service]\nExecStart=/bin/true\n"
     assert complaints(tmp_path, units, ["sutazai-application-postgresql@172.28.0.1.service"]) == ""
 
 
 def test_pg_hba_has_no_new_rules_without_applications() -> None:
     assert Role("patroni", {"platform_subnet": "10.0.0.0/24"}).value("__patroni_hba_applications") == []
+
+
+@pytest.mark.parametrize(("applications", "expected"), [([], 101), ([{}], 151)])
+def test_the_applications_connections_are_added_to_the_platforms(applications: list[Any], expected: int) -> None:
+    variables = {"platform_postgresql_max_connections": 101, "applications": applications}
+    assert Role("patroni", variables).value("patroni_max_connections") == expected
+    assert Role("application_postgresql", variables).value("application_postgresql_max_connections") == 50
 
 
 def test_init_files_with_the_same_name_are_recorded_separately(tmp_path: Path) -> None:
