@@ -31,6 +31,13 @@ options:
         cannot do.
     type: bool
     default: false
+  on_node:
+    description: >-
+      Whether this host is a RabbitMQ node. On RabbitMQ 3.10, the module then sets the default queue type of existing
+      virtual hosts with C(rabbitmqctl), also without O(bootstrap).
+    type: bool
+    default: false
+    version_added: 0.2.0
   cluster_name:
     description: The cluster name. If empty, the name is not changed.
     type: str
@@ -170,6 +177,7 @@ ARGUMENTS = {
     "username": {"type": "str", "required": True},
     "password": {"type": "str", "required": True, "no_log": True},
     "bootstrap": {"type": "bool", "default": False},
+    "on_node": {"type": "bool", "default": False},
     "cluster_name": {"type": "str", "default": ""},
     "default_queue_type": {"type": "str", "choices": QUEUE_TYPES, "default": "quorum"},
     "vhosts": {
@@ -281,7 +289,7 @@ def main() -> None:
             for change in planned:
                 api.request(change.method, change.path, change.body)
         after = read(api) if planned and not module.check_mode else live
-        if planned and not module.check_mode and wanted["bootstrap"]:
+        if planned and not module.check_mode and (wanted["bootstrap"] or wanted["on_node"]):
             stuck = model.stuck_queue_types(after["vhosts"], wanted["vhosts"], wanted["default_queue_type"])
             for vhost, queue_type in stuck.items():
                 CommandLine(module).run("eval", model.set_queue_type_expression(vhost, queue_type))

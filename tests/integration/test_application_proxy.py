@@ -13,6 +13,7 @@ import threading
 import urllib.error
 import urllib.request
 from collections.abc import Iterator
+from contextlib import ExitStack, suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
@@ -40,6 +41,12 @@ class Echo(BaseHTTPRequestHandler):
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         self.wfile.write(body)
+
+    def do_POST(self) -> None:
+        model = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["model"]
+        self.send_response(200 if (self.path, model) == ("/api/show", "installed") else 404)
+        self.send_header("Content-Length", "0")
+        self.end_headers()
 
     def log_message(self, *_arguments: object) -> None:
         pass
@@ -80,14 +87,20 @@ class Proxy:
             "rabbitmq": broker("app-shop", "guest"),
             "ollama": {"port": self.ports["ollama"]},
             "qdrant": {"port": self.ports["qdrant"], "grpc_port": self.ports["grpc"]},
-            "neo4j": {"port": self.ports["neo4j"]},
+            "neo4j": {"port": self.ports["neo4j"], "client_user": "neo4j", "client_password": ODD},
         }
         store = [{"name": "store", "address": "127.0.0.1"}]
         variables = {
             "__application_proxy_plan": [
                 {"name": "shop", "network": {"gateway": SHOP}, "stores": shop},
                 {"name": "blog", "network": {"gateway": BLOG}, "stores": {"rabbitmq": broker("app-blog", ODD)}},
-                {"name": "gone", "network": {"gateway": "192.0.2.1"}, "stores": {}},
+                {
+                    "name": "gone",
+                    "state": "absent",
+                    "delete_data": False,
+                    "network": {"gateway": "127.0.9.13"},
+                    "stores": {},
+                },
             ],
             "__application_proxy_script_file": f"{self.directory}/applications.lua",
         }
@@ -101,13 +114,14 @@ class Proxy:
             },
             application_proxy_rabbitmq_port=self.ports["broker"],
             application_proxy_qdrant_password=ODD,
+            application_proxy_neo4j_password=ODD,
             application_proxy_status_port=self.ports["status"],
             application_proxy_connections_maximum=100,
             application_proxy_tls_ca_file=f"{self.directory}/ca.crt",
             application_proxy_tls_cert_file=f"{self.directory}/host.crt",
             **{
                 f"application_proxy_{name}_port": self.ports["echo"]
-                for name in ("ollama", "qdrant", "qdrant_grpc", "neo4j")
+                for name in ("ollama", "qdrant", "qdrant_grpc", "neo4j", "neo4j_https")
             },
         )
 
@@ -118,9 +132,9 @@ class Proxy:
         (self.directory / "proxy.cfg").write_text(role.value("__application_proxy_settings"))
         return role.value("__application_proxy_digest")
 
-    def get(self, name: str, path: str = "/", address: str = SHOP) -> dict:
+    def get(self, name: str, path: str = "/", address: str = SHOP, body: bytes | None = None) -> dict:
         opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-        with opener.open(f"http://{address}:{self.ports[name]}{path}", timeout=30) as response:
+        with opener.open(f"http://{address}:{self.ports[name]}{path}", body, timeout=30) as response:
             return json.load(response)
 
     def status(self) -> dict:
@@ -223,7 +237,7 @@ def test_a_reload_keeps_a_blocked_connection_and_sends_new_ones_to_the_master(pr
         assert blocked.recv(100) == b"*2\r\n$4\r\njobs\r\n$3\r\none\r\n"
 
 
-def test_redis_clients_follow_a_failover(proxy):
+def test_idle_subscribed_and_blocked_redis_clients_follow_a_failover(proxy):
     def is_written_to_the_new_master() -> bool:
         try:
             with proxy.redis() as client:
@@ -232,7 +246,16 @@ def test_redis_clients_follow_a_failover(proxy):
             return False
         return proxy.admin(REPLICA).info()["role"] == "master"
 
-    proxy.admin(MASTER).execute_command("FAILOVER")
+    with ExitStack() as stack:
+        clients = [stack.enter_context(socket.create_connection((SHOP, proxy.ports["redis"]), 40)) for _name in "abc"]
+        for client, request in zip(clients, (b"PING", b"SUBSCRIBE news", b"PING\r\nBLPOP nothing 0"), strict=True):
+            client.sendall(request + b"\r\n")
+            assert client.recv(100)
+        proxy.admin(MASTER).execute_command("FAILOVER")  # unlike Sentinel, this leaves the clients connected
+        for client in clients:
+            with suppress(ConnectionResetError):
+                while client.recv(1000):  # times out unless the proxy closes the connection
+                    pass
     eventually(is_written_to_the_new_master)
     assert proxy.admin(REPLICA).get("after") == b"failover"
 
@@ -255,10 +278,15 @@ def test_the_amqp_handshake_gets_the_applications_login(proxy, address, password
     assert (pika.compat.as_bytes(start.response), opening.virtual_host) == (login, opened)
 
 
-def test_ollama_serves_models_but_does_not_pull_them(proxy):
+def test_ollama_serves_installed_models(proxy):
     assert proxy.get("ollama", "/api/tags") == {"path": "/api/tags", "key": None}
-    with pytest.raises(urllib.error.HTTPError, match="403") as rejected:
-        proxy.get("ollama", "/api/pull")
+    assert proxy.get("ollama", "/api/pull", body=b'{"model": "installed"}') == {"status": "success"}
+
+
+@pytest.mark.parametrize(("path", "status"), [("/api/pull", "404"), ("/api/create", "403")])
+def test_ollama_adds_no_model(proxy, path, status):
+    with pytest.raises(urllib.error.HTTPError, match=status) as rejected:
+        proxy.get("ollama", path, body=b'{"model": "other"}')
     assert "ollama_models" in json.load(rejected.value)["error"]
 
 
@@ -268,6 +296,37 @@ def test_qdrant_gets_the_api_key(proxy):
 
 def test_a_server_with_another_hosts_certificate_is_unavailable(proxy):
     assert "neo4j" in proxy.status()["unavailable"]
+
+
+@pytest.mark.parametrize(("https_port", "is_available"), [("echo", True), ("redis_server", False)])
+def test_neo4j_is_available_only_if_it_responds_behind_its_tls_proxy(proxy, https_port, is_available):
+    servers = proxy.role().variables["application_proxy_servers"]
+    digest = proxy.configure(
+        application_proxy_servers={**servers, "neo4j": servers["ollama"]},
+        application_proxy_neo4j_https_port=proxy.ports[https_port],
+    )
+    proxy.processes[-1].send_signal(signal.SIGUSR2)
+    eventually(lambda: (now := proxy.status())["configuration"] == digest and "qdrant" not in now["unavailable"])
+    eventually(lambda: ("neo4j" not in proxy.status()["unavailable"]) == is_available)
+    if is_available:
+        with socket.create_connection((SHOP, proxy.ports["neo4j"]), 40) as client:
+            client.sendall(b"GET / HTTP/1.0\r\n\r\n")
+            assert client.recv(12) == b"HTTP/1.0 200"
+
+
+def test_another_neo4j_password_is_reported(proxy):
+    role = proxy.role()
+    role.variables["application_proxy_neo4j_password"] = "another"
+    (problem,) = role.value("__application_proxy_problems")
+    assert "NEO4J_AUTH of the application shop" in problem and ODD not in problem
+
+
+def test_queues_keep_redelivered_messages(proxy):
+    role = proxy.role()
+    role.variables["application_proxy_rabbitmq_observers"] = []
+    policies = role.value("__application_proxy_rabbitmq_objects")["policies"]
+    limits = {policy["vhost"]: policy["definition"]["delivery-limit"] for policy in policies}
+    assert limits == {"app-shop": 2_000_000_000, "app-blog": 2_000_000_000}
 
 
 def test_a_store_without_hosts_is_reported(proxy):
@@ -282,4 +341,4 @@ def test_a_store_without_hosts_is_reported(proxy):
 def test_only_delete_data_deletes_a_virtual_host(delete_data, deleted):
     plan = [{"name": "shop", "state": "absent", "delete_data": delete_data, "stores": {}}]
     role = Role("application_proxy", {"__application_proxy_plan": plan})
-    assert role.value("__application_proxy_rabbitmq_objects") == {"vhosts": deleted, "users": deleted}
+    assert role.value("__application_proxy_rabbitmq_objects") == {"vhosts": deleted, "users": deleted, "policies": []}

@@ -14,6 +14,10 @@ application_proxy_rabbitmq_port: >-
 application_proxy_ollama_port: >-
   {{ groups['ollama'] | default([]) | map('extract', hostvars, 'ollama_port') | select('defined') | first | default(11435) }}
 application_proxy_neo4j_port: "{{ groups['neo4j'] | default([]) | map('extract', hostvars, 'neo4j_port') | select('defined') | first | default(7687) }}"
+application_proxy_neo4j_https_port: >-
+  {{ groups['neo4j'] | default([]) | map('extract', hostvars, 'neo4j_https_port') | select('defined') | first | default(7473) }}
+application_proxy_neo4j_password: >-
+  {{ groups['neo4j'] | default([]) | map('extract', hostvars, 'neo4j_password') | select('defined') | first | default('') }}
 application_proxy_qdrant_port: >-
   {{ groups['qdrant'] | default([]) | map('extract', hostvars, 'qdrant_port') | select('defined') | first | default(6333) }}
 application_proxy_qdrant_grpc_port: >-

@@ -26,6 +26,13 @@ argument_specs:
       application_proxy_neo4j_port:
         description: Bolt port of the Neo4j hosts.
         type: int
+      application_proxy_neo4j_https_port:
+        description: HTTPS port of the Neo4j hosts, for health checks.
+        type: int
+      application_proxy_neo4j_password:
+        description: Password that an application's C(NEO4J_AUTH) must contain. If it is empty, the role does not compare the passwords.
+        type: str
+        no_log: true
       application_proxy_qdrant_port:
         description: HTTP port of the Qdrant hosts.
         type: int

@@ -19,6 +19,8 @@
     ca_file: "{{ application_proxy_tls_ca_file }}"
     vhosts: "{{ __application_proxy_rabbitmq_objects.vhosts }}"
     users: "{{ __application_proxy_rabbitmq_objects.users }}"
+    policies: "{{ __application_proxy_rabbitmq_objects.policies }}"
+    on_node: true
   run_once: true
   when:
     - __application_proxy_rabbitmq_objects.vhosts | length > 0

@@ -1,6 +1,7 @@
 ---
 - name: Read the applications' stores
   ansible.builtin.import_tasks: plan.yml
+  when: __application_proxy_plan is not defined
 
 - name: Verify that the store proxy has the current configuration and reaches every store
   ansible.builtin.uri:

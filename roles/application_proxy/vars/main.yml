@@ -5,7 +5,7 @@ __application_proxy_script: "{{ lookup('ansible.builtin.file', 'applications.lua
 __application_proxy_stores: "{{ __application_proxy_plan | map(attribute='stores') | map('list') | flatten | unique | reject('eq', 'postgresql') | list }}"
 __application_proxy_backends: >-
   {{ __application_proxy_plan | selectattr('stores.redis', 'defined') | map(attribute='name') | map('regex_replace', '^', 'redis-') | list
-     + __application_proxy_stores | reject('eq', 'redis') | list }}
+     + __application_proxy_stores | reject('eq', 'redis') | list + (['qdrant_grpc'] if 'qdrant' in __application_proxy_stores else []) }}
 __application_proxy_listeners: "{{ lookup('sutazai.platform.template', 'stores.cfg.j2') }}"
 # Identifies the configuration that the running process has loaded. It also makes a change of the script reload the proxy.
 __application_proxy_digest: "{{ (__application_proxy_listeners ~ __application_proxy_script) | hash('sha256') }}"
@@ -26,15 +26,23 @@ __application_proxy_problems: >-
   {%- if 'qdrant' in __application_proxy_stores and not application_proxy_qdrant_password -%}
   {%- set _ = found.append('An application uses qdrant, but application_proxy_qdrant_password is empty. Set qdrant_password.') -%}
   {%- endif -%}
+  {%- for application in __application_proxy_plan if 'neo4j' in application.stores and application_proxy_neo4j_password
+      and [application.stores.neo4j.client_user, application.stores.neo4j.client_password] != ['neo4j', application_proxy_neo4j_password | string] -%}
+  {%- set _ = found.append('NEO4J_AUTH of the application ' ~ application.name ~ ' is not the login of the shared Neo4j. Give the Neo4j service'
+                           ~ ' and its clients the user neo4j and the value of neo4j_password, or set the service to none in stores.') -%}
+  {%- endfor -%}
   {{ found }}
+# By default, RabbitMQ 4 discards a quorum queue's message after 20 redeliveries. The classic queues that clients expect never do.
+__application_proxy_rabbitmq_policy: {name: sutazai-application-queues, apply_to: queues, priority: -10, definition: {delivery-limit: 2000000000}}
 __application_proxy_rabbitmq_objects: >-
-  {%- set found = {'vhosts': [], 'users': []} -%}
+  {%- set found = {'vhosts': [], 'users': [], 'policies': []} -%}
   {%- for application in __application_proxy_plan -%}
   {%- if 'rabbitmq' in application.stores -%}
   {%- set store = application.stores.rabbitmq -%}
   {%- set _ = found.vhosts.append({'name': store.vhost, 'observers': application_proxy_rabbitmq_observers,
                                    'default_queue_type': application_proxy_rabbitmq_queue_types.get(application.name, 'quorum')}) -%}
   {%- set _ = found.users.append({'name': store.user, 'password': store.password, 'permissions': [{'vhost': store.vhost}]}) -%}
+  {%- set _ = found.policies.append(__application_proxy_rabbitmq_policy | combine({'vhost': store.vhost})) -%}
   {%- elif application.state == 'absent' and application.delete_data -%}
   {%- set _ = found.vhosts.append({'name': 'app-' ~ application.name, 'state': 'absent'}) -%}
   {%- set _ = found.users.append({'name': 'app-' ~ application.name, 'state': 'absent'}) -%}

@@ -2,6 +2,7 @@
 guard_users: []
 guard_settings: ""
 guard_settings_secret: false
+guard_extra_files: []
 guard_address: "{{ platform_address }}"
 guard_connections_maximum: 2000
 guard_answer_seconds: 60

@@ -74,6 +74,11 @@ argument_specs:
         description: Whether O(main:guard_settings) contains secrets. If so, the configuration appears in no output or diff.
         type: bool
         default: false
+      guard_extra_files:
+        description: Files that O(main:guard_settings) refers to, as entries for M(sutazai.platform.files). They are written before the configuration.
+        type: list
+        elements: dict
+        default: []
       guard_address:
         description: Address on which the proxy listens for TLS connections.
         type: str
