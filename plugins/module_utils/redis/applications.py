@@ -49,8 +49,8 @@ def _directives(arguments: Sequence[str]) -> Iterator[tuple[str, str]]:
         del words[0]
     if words and not words[0].startswith("--"):
         raise ValueError(
-            "the Redis command runs a shell or another program, or reads a configuration file. Copy the settings that "
-            f"you need to redis.options. {IGNORE_HINT}"
+            "the Redis command runs a shell or another program, or reads a configuration file. In services, replace the "
+            "command by redis-server and its options. Include --requirepass if the clients send a password."
         )
     groups: list[list[str]] = []
     for word in words:

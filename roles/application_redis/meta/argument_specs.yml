@@ -6,7 +6,7 @@ argument_specs:
       - >-
         Runs a Redis server and a sentinel on each member for every application that uses Redis. One server is the master, and the others are
         its replicas. Connections need TLS, a host certificate and a password.
-      - The servers are independent of the role C(redis), and can share hosts with it. The role takes no backups.
+      - The servers are independent of the role C(redis), and can share hosts with it. Each host checks its servers every minute, and backs them up daily.
     options: &options
       application_redis_applications:
         description: The plan of the applications, which contains secrets. The default is computed from the variable C(applications).

@@ -16,10 +16,25 @@
   check_mode: true
   register: __application_redis_running
 
-- name: Give up the master role
-  ansible.builtin.import_tasks: step_down.yml
+- name: Leave the running servers' work to the other hosts
   vars:
     __application_redis_stopping: "{{ __application_redis_running.results | select('changed') | map(attribute='item') | list }}"
+    __application_redis_selected: "{{ __application_redis_stopping }}"
+    __application_redis_wait_seconds: "{{ application_redis_verify_wait_seconds }}"
+  block:
+    - name: Query the Redis servers and sentinels
+      ansible.builtin.import_tasks: query.yml
+
+    - name: Fail if another host's Redis is unavailable
+      ansible.builtin.assert:
+        that: __application_redis_missing | length == 0
+        fail_msg: >-
+          The applications' Redis on {{ inventory_hostname }} was not stopped, because these servers or their sentinels are down or not in sync:
+          {{ __application_redis_missing | join(', ') }}. Start them, and run the playbook again.
+        quiet: true
+
+    - name: Give up the master role
+      ansible.builtin.import_tasks: step_down.yml
 
 - name: Stop the Redis servers and sentinels
   sutazai.platform.clustered_service:

@@ -5,9 +5,13 @@
     name: "{{ item | join('@') }}"
     state: stopped
     enabled: false
-  loop: >-
-    {{ ['application-redis-sentinel', 'application-redis']
-       | product(__application_redis_found.found_paths | select('match', __application_redis_etc) | map('basename')) | list }}
+  loop: "{{ ['application-redis-sentinel', 'application-redis'] | product(__application_redis_unneeded) | list }}"
+
+- name: Clear the failed checks and backups of these servers
+  ansible.builtin.command:
+    argv: [systemctl, reset-failed, "sutazai-application-redis-*@{{ item }}.service"]
+  loop: "{{ __application_redis_unneeded }}"
+  changed_when: true # ends their alerts
 
 - name: Remove the configuration of these servers, and the data if delete_data is set
   sutazai.platform.files:

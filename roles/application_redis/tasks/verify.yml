@@ -1,6 +1,7 @@
 ---
 - name: Read the plan
   ansible.builtin.import_tasks: plan.yml
+  when: __application_redis_plan is not defined
 
 - name: Check every application's Redis
   ansible.builtin.import_tasks: health.yml

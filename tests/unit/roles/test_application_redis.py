@@ -5,6 +5,7 @@ from __future__ import annotations
 import grp
 import os
 import pwd
+import re
 import shutil
 import subprocess
 import time
@@ -94,12 +95,32 @@ def test_a_master_needs_a_majority_of_the_servers_to_accept_writes():
     assert "\nmin-replicas-to-write 2\n" in files["/etc/application-redis/shop/redis.conf"]["content"]
 
 
+@pytest.mark.parametrize(
+    ("other", "missing"),
+    [
+        ({"role": "replica", "link_up": True, "sentinel_reachable": True}, []),
+        ({"role": "master", "link_up": None, "sentinel_reachable": True}, []),
+        ({"role": "replica", "link_up": False, "sentinel_reachable": True}, ["shop on host-2"]),
+        ({"role": "replica", "link_up": True, "sentinel_reachable": False}, ["shop on host-2"]),
+        ({"role": "unknown", "sentinel_reachable": True}, ["shop on host-2"]),
+    ],
+)
+def test_a_drain_needs_the_other_hosts(other, missing):
+    members = {"host-1": {"role": "unknown", "sentinel_reachable": False}, "host-2": other}
+    draining = role([shop()], __application_redis_health={"results": [{"item": "shop", "members": members}]})
+    assert draining.value("__application_redis_missing") == missing
+
+
 @pytest.fixture(scope="module")
-def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, Any]]:
+def directory(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    return tmp_path_factory.mktemp("redis")
+
+
+@pytest.fixture(scope="module")
+def server(directory: Path) -> Iterator[dict[str, Any]]:
     """The connection settings of a single server that was started as its unit starts it."""
     if not shutil.which("redis-check-rdb"):
         pytest.skip("needs the package redis-tools")
-    directory = tmp_path_factory.mktemp("redis")
     certificates(directory)
     (port,) = free_ports(1)
     tls = {"ca_file": "ca.crt", "cert_file": "host.crt", "key_file": "host.key"}
@@ -162,3 +183,37 @@ def test_a_connection_needs_a_certificate_and_a_password(server):
     anonymous = {**server, **once, "ssl_certfile": None, "ssl_keyfile": None}
     with pytest.raises(redis.ConnectionError), redis.Redis(**anonymous, password=OLD_PASSWORD) as client:
         client.get("key")
+
+
+def run_unit(directory: Path, name: str) -> subprocess.CompletedProcess[str]:
+    """Runs the command of a timer's service against the fixture's server."""
+    paths = {f"__application_redis_{part}": str(directory / part) for part in ("etc", "lib", "scripts")}
+    files = by_path(role([shop()], **paths).value("__application_redis_shared_files"))
+    (directory / "scripts").mkdir(exist_ok=True)
+    for path, entry in files.items():
+        if Path(path).parent == directory / "scripts":
+            Path(path).write_text(entry["content"])
+    unit = files[f"/etc/systemd/system/sutazai-application-redis-{name}@.service"]["content"]
+    command = unit.partition("ExecStart=")[2].splitlines()[0].replace("%i", "shop")
+    command = re.sub(r"/run/application-redis[a-z-]*/shop", str(directory / "lib/shop/server"), command)
+    return subprocess.run(command.split(), capture_output=True, text=True, check=False)
+
+
+def test_the_check_fails_only_for_a_lasting_problem(server, directory):
+    first = run_unit(directory, "check")
+    assert (first.returncode, first.stdout) == (0, "The sentinel is down or has no quorum.\n")
+    os.utime(directory / "lib/shop/server/failing", (0, 0))
+    with redis.Redis(**server, username="admin", password=(directory / "etc/shop/admin-password").read_text()) as admin:
+        admin.config_set("maxmemory-policy", "noeviction", "maxmemory", 1)
+        later = run_unit(directory, "check")
+        admin.config_set("maxmemory-policy", "allkeys-lru", "maxmemory", LIMIT)
+    assert later.returncode == 1 and "90 % of maxmemory" in later.stdout
+
+
+def test_a_backup_has_the_data(server, directory):
+    with redis.Redis(**server, username="application", password=PASSWORD) as client:
+        client.set("key", "backed up")
+    result = run_unit(directory, "backup")
+    assert result.returncode == 0, result.stderr
+    (backup,) = (directory / "lib/shop/backups").glob("*.rdb")
+    assert b"backed up" in backup.read_bytes()
