@@ -9,6 +9,7 @@ import socket
 import ssl
 import threading
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
@@ -127,6 +128,8 @@ def start_fabio(directory: Path, stack: contextlib.ExitStack) -> int:
         "open": [first],
         "degraded": [*closed, silent_port(stack), first],
         "down": closed,
+        # The table is then larger than one buffer of HAProxy.
+        **{f"agent-{number}": [first, second] for number in range(100)},
     }
     routes = [role.value("__fabio_relay_routes"), role.value("__fabio_turn_settings")["route"]]
     routes += [route(service, each) for service, ports in services.items() for each in ports]
@@ -167,6 +170,12 @@ def test_a_post_is_delivered_once_although_other_instances_accept_no_connection(
         status, seen = client.post(f"/apps/shop/degraded{path}", b"x" * 2_000_000)
         assert (status, seen["bytes"], seen["x-forwarded-prefix"]) == (200, 2_000_000, "/apps/shop/degraded")
     assert [path for path in RECEIVED if path.startswith("/order/")] == paths
+
+
+def test_each_of_many_services_gets_its_own_requests(client: Client) -> None:
+    prefixes = [f"/apps/shop/agent-{number}" for number in range(0, 100, 3)]
+    with ThreadPoolExecutor(4) as clients:
+        assert [seen.get("x-forwarded-prefix") for _status, seen in clients.map(client.post, prefixes)] == prefixes
 
 
 def test_a_delivered_post_is_never_sent_again(client: Client) -> None:

@@ -1,6 +1,6 @@
 -- HAProxy actions that send a request to an instance of an application's service. Fabio's routing table lists the healthy instances.
 
-local FABIO_UI_PORT = tonumber(os.getenv("FABIO_UI_PORT"))
+local TABLE_URL = os.getenv("FABIO_TABLE_URL")
 local TABLE_SECONDS = 0.25
 -- Longer than Consul needs to mark a host as failed.
 local AVOID_SECONDS = 15
@@ -12,15 +12,12 @@ local function now()
   return time.sec + time.usec / 1000000
 end
 
--- Keeps the previous table if Fabio does not respond.
+-- Keeps the previous table if Fabio does not respond. In HAProxy 2.6, core.tcp() stalls on a response that is larger than one buffer.
 local function read_table()
-  local socket = core.tcp()
-  socket:settimeout(1)
-  local response = socket:connect("127.0.0.1", FABIO_UI_PORT) and socket:send("GET /api/routes?raw HTTP/1.0\r\n\r\n") and socket:receive("*a")
-  socket:close()
-  if not (response and response:find("^HTTP/1%.%d 200")) then return end
+  local response = core.httpclient():get({ url = TABLE_URL, timeout = 1000 })
+  if response.status ~= 200 or not response.body then return end
   local found, avoided = {}, {}
-  for name, prefix, address in response:gmatch("route add (%S+) (/apps/[^/%s]+/[^/%s]+)/ http://([^/%s]+)") do
+  for name, prefix, address in response.body:gmatch("route add (%S+) (/apps/[^/%s]+/[^/%s]+)/ http://([^/%s]+)") do
     if name == "app-" .. prefix:sub(#"/apps/" + 1):gsub("/", "-") then
       found[prefix] = found[prefix] or {}
       table.insert(found[prefix], address)

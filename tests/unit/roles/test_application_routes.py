@@ -86,6 +86,15 @@ def test_the_registrar_may_register_the_prefix_only_with_applications(listed: li
     assert ('service_prefix "app-"' in policy["rules"]) == bool(listed)
 
 
+@pytest.mark.parametrize("listed", [[], [SHOP, ABSENT]])
+def test_fabio_has_a_relay_only_with_applications(listed: list[dict[str, Any]]) -> None:
+    role = Role("fabio", INVENTORY, applications=listed)
+    settings = role.value("__fabio_consul_settings")
+    assert ("frontend applications" in settings, "maxconn 100" in settings) == (bool(listed), not listed)
+    expected = ["route add applications-relay */apps/shop/ http://127.0.0.1:9996/"] if listed else []
+    assert role.value("__fabio_relay_routes").splitlines()[1:] == expected
+
+
 def test_an_instance_on_a_failed_host_is_not_counted_as_healthy() -> None:
     count = runpy.run_path(str(ROLES / "prometheus/files/consul_targets.py"))["healthy_instances"]
     checks = [
