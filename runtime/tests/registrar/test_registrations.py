@@ -133,3 +133,27 @@ def test_a_tcp_check_has_its_own_interval():
     assert (check["TCP"], check["Interval"], "HTTP" in check) == ("10.0.0.1:32768", "5s", False)
     made, wrong = of(Labels=labels(**{"check-interval": "0s"}))
     assert not made and "check-interval" in str(wrong[0])
+
+
+SHOP = labels(application="shop", service="app-shop-api", tags="urlprefix-/apps/shop/api/ strip=/apps/shop/api")
+
+
+def test_empty_labels_count_as_missing():
+    made, wrong = of(Labels={**SHOP, "sutazai.grpc.service": "", "sutazai.check-path": ""})
+    assert ([each["Check"]["HTTP"] for each in made.values()], wrong) == (["http://10.0.0.1:32768/health"], [])
+
+
+@pytest.mark.parametrize(
+    ("service", "tags"),
+    [
+        ("ai-agent", "urlprefix-/v1/"),
+        ("app-blog-api", "urlprefix-/apps/blog/api/ strip=/apps/blog/api"),
+        ("app-shop-api", "urlprefix-/v1/"),
+        ("app-shop-api", f"{SHOP['sutazai.tags']},urlprefix-/v1/"),
+    ],
+)
+def test_an_applications_image_cannot_register_another_name_or_route(service, tags):
+    inherited = {"sutazai.image.service": service, "sutazai.image.port": "9090", "sutazai.image.tags": tags}
+    made, wrong = of(Labels={**SHOP, **inherited})
+    assert [(each["Name"], each["Port"]) for each in made.values()] == [("app-shop-api", 32768)]
+    assert "do not belong to the application shop" in wrong[0].reason

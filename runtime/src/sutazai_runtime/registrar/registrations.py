@@ -10,7 +10,10 @@ A container says by its labels what it is:
 - `sutazai.tags`: separated by commas, such as `urlprefix-/v1/tasks` for Fabio
 - `sutazai.metrics-path`: where Prometheus finds its metrics, if it has any
 
-`sutazai.<name>.service`, `sutazai.<name>.port` and so on describe a second service of the same container.
+`sutazai.<name>.service`, `sutazai.<name>.port` and so on describe a second service of the same container. An empty label counts
+as missing, because Docker cannot remove a label that a container inherits from its image.
+
+A container with `sutazai.application` can register only that application's names and routes, whatever labels its image has.
 """
 
 from __future__ import annotations
@@ -23,6 +26,7 @@ from dataclasses import dataclass
 from typing import Any
 
 PREFIX = "sutazai."
+APPLICATION_LABEL = f"{PREFIX}application"
 KEYS = ("service", "port", "tags", "check", "check-path", "check-interval", "metrics-path")
 CHECKS = ("http", "grpc", "tcp")
 #: Fabio and DNS follow within a second; a container that drains says so for longer than that.
@@ -51,7 +55,7 @@ def groups_of(labels: Mapping[str, str]) -> dict[str, dict[str, str]]:
     result: dict[str, dict[str, str]] = {}
     for label, value in labels.items():
         group, _, key = label.removeprefix(PREFIX).rpartition(".")
-        if label.startswith(PREFIX) and key in KEYS:
+        if label.startswith(PREFIX) and key in KEYS and value.strip():
             result.setdefault(group, {})[key] = value.strip()
     return result
 
@@ -80,6 +84,13 @@ def digest(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()[:16]
 
 
+def belongs_to(application: str, name: str, tags: str) -> bool:
+    """Whether the name and the route are those that the platform gives to a service of the application."""
+    service = name.removeprefix(f"app-{application}-")
+    prefix = f"/apps/{application}/{service}"
+    return service != name and tags == f"urlprefix-{prefix}/ strip={prefix}"
+
+
 def registration(
     container: Mapping[str, Any], said: Mapping[str, str], address: str, node: str, token: str
 ) -> Registration | str:
@@ -88,6 +99,9 @@ def registration(
     path, interval = said.get("check-path", "/health"), said.get("check-interval", CHECK_INTERVAL)
     if not name:
         return "the label sutazai.service is missing or empty. Set it to the service name"
+    labels = container.get("Labels") or {}
+    if (application := labels.get(APPLICATION_LABEL)) and not belongs_to(application, name, said.get("tags", "")):
+        return f"the name or the tags of {name} do not belong to the application {application}. Remove the sutazai labels from the image"
     if kind not in CHECKS:
         return f"the label sutazai.check of {name} is {kind!r}. Use one of {', '.join(CHECKS)}"
     if not path.startswith("/"):
@@ -97,7 +111,6 @@ def registration(
     port = public_port(container, private)
     if port is None:
         return f"the label sutazai.port of {name} is {private or '(none)'}, which is not a published TCP port of the container"
-    labels = container.get("Labels") or {}
     meta = {OWNER: node, "container": container["Id"][:12]}
     if token:
         # The agent reports the service's health by the token that it was registered by, so another one means to register it again.

@@ -8,8 +8,8 @@ import threading
 import time
 from collections.abc import Callable
 
-#: The agents fail their own check when they stop. An application's container is not expected to.
-APPLICATION_LABEL = "sutazai.application"
+from sutazai_runtime.registrar.registrations import APPLICATION_LABEL
+
 #: The usual stop signals of images: nginx uses SIGQUIT and Apache uses SIGWINCH. Other signals, such as SIGHUP, request a reload.
 STOP_SIGNALS = {
     str(each.value) for each in (signal.SIGTERM, signal.SIGINT, signal.SIGQUIT, signal.SIGWINCH, signal.SIGKILL)
@@ -31,6 +31,7 @@ class Stopping:
             return
         actor = event.get("Actor") or {}
         attributes = actor.get("Attributes") or {}
+        # The agents fail their own check when they stop. An application's container is not expected to.
         if APPLICATION_LABEL not in attributes:
             return
         with self._lock:
