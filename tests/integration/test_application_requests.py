@@ -191,7 +191,7 @@ def test_a_service_without_a_reachable_instance_of_its_own_gets_503(client: Clie
 
 def test_the_service_sees_the_public_address_and_the_real_client(client: Client) -> None:
     forged = {"X_Real_IP": "192.0.2.1", "X_Forwarded_Prefix": "/x", "X_Forwarded_Port": "1", "X_Sutazai_Tried": "x"}
-    seen = client.post("/apps/shop/api", **forged)[1]
+    seen = client.post("/apps/shop/api", b"", **forged)[1]
     assert (seen["path"], seen["host"], seen["x-forwarded-prefix"]) == ("/", "edge.example", "/apps/shop/api")
     assert (seen["x-real-ip"], seen["x-forwarded-proto"]) == (HOST, "https")
     assert not {"forwarded", "x-forwarded-port", "x-api-key", "x-sutazai-identity"} & set(seen)
