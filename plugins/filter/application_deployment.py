@@ -9,6 +9,7 @@ version_added: "0.2.0"
 description:
   - Returns the options of M(sutazai.platform.application_services) for one application.
   - A service uses its image's digest if every node has the image under that digest, and the image ID otherwise.
+  - A container inherits its image's labels. The filter sets those that start with C(sutazai.) to an empty value, unless the service sets them.
   - Fails if the nodes received different files.
 positional: mounts, images, logins
 options:
@@ -62,15 +63,19 @@ def application_deployment(
     if any(each.get(name) != mounts[0].get(name) for each in mounts):
         raise AnsibleFilterError(f"The files of {name} changed while they were copied. Run the playbook again.")
     references: dict[str, str] = {}
+    inherited: dict[str, dict[str, str]] = {}
     for each in images:
         reference = each["reference"] or each["name"]  # in check mode, an image may not be pulled or built yet
         for service in each["services"] if each["application"] == name else ():
+            inherited.setdefault(service, {}).update(dict.fromkeys(each.get("platform_labels") or (), ""))
             if service not in references or reference.startswith("sha256:"):
                 references[service] = reference
     services = []
     for service in application["services"]:
         swarm = {**service["swarm"], "image": references[service["name"]]}
         swarm["mounts"] = [*(swarm.get("mounts") or ()), *mounts[0][name][service["name"]]]
+        if labels := inherited[service["name"]]:
+            swarm["container_labels"] = {**labels, **(swarm.get("container_labels") or {})}
         username, password = credentials(swarm["image"], logins)
         if username and not swarm["image"].startswith("sha256:"):
             swarm.update(registry_username=username, registry_password=password)

@@ -149,7 +149,8 @@ def build_and_save(given: Mapping[str, Any]) -> str:
         with suppress(EngineRefused):  # the name may resolve to the registry host that lacks the image
             pull_image(engine, name, image.login(name, *images.credentials(name, logins)), timeout)
     if not daemon.inspect(engine, name):
-        arguments = json.dumps({key: str(value) for key, value in build["args"].items() if value is not None})
+        own = {key: str(value) for key, value in build["args"].items() if value is not None}
+        arguments = json.dumps({**daemon.platform_arguments(engine), **own})
         options = {"t": name, "buildargs": arguments, "target": build["target"], "networkmode": given["network"]}
         try:
             daemon.build(engine, given["transfer"], options, logins, timeout)

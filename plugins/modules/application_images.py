@@ -43,7 +43,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 images:
-  description: O(images), each with its C(id), and with the C(reference) under which this host has the image.
+  description: O(images), each with its C(id), the C(reference) under which this host has the image, and the names of its C(platform_labels).
   returned: success
   type: list
   elements: dict
@@ -88,7 +88,8 @@ class Host:
                     found = self.pull(wanted["application"], reference)
             except EngineRefused:
                 # An image that was loaded from a file has no digest, but its ID proves that it is the same image.
-                if not (wanted["id"] and daemon.inspect(self.engine, wanted["id"])):
+                # The other nodes need a built image from the registry, so that error must be reported.
+                if wanted["source"] == "build" or not (wanted["id"] and daemon.inspect(self.engine, wanted["id"])):
                     raise
                 return {**wanted, "reference": wanted["id"]}
             self.missing.append(wanted)
@@ -96,7 +97,8 @@ class Host:
             return wanted
         if wanted["source"] == "name" and "@" not in name and name not in (found.get("RepoTags") or ()):
             self.tag(found["Id"], name)
-        return {**wanted, "id": found["Id"], "reference": wanted["reference"] or images.pinned_reference(name, found)}
+        reference = wanted["reference"] or images.pinned_reference(name, found)
+        return {**wanted, "id": found["Id"], "reference": reference, "platform_labels": images.platform_labels(found)}
 
     def pull(self, application: str, reference: str) -> dict[str, Any]:
         if reference.startswith("sha256:"):

@@ -15,6 +15,16 @@ from ansible_collections.sutazai.platform.plugins.module_utils.application_conte
 DOCKERFILE = ".sutazai.Dockerfile"
 TOKEN = re.compile(r"\*\*/?|\[(?:\\.|[^\]])+\]|\\.|.")
 WILDCARDS = {"**/": "(?:.*/)?", "**": ".*", "*": "[^/]*", "?": "[^/]"}
+PLATFORM_ARGUMENT = re.compile(r"\$\{?((?:BUILD|TARGET)(?:PLATFORM|OS|ARCH))\b")
+FROM_LINE = re.compile(r"^[ \t]*FROM[ \t].*$", re.IGNORECASE | re.MULTILINE)
+
+
+def with_platform_arguments(dockerfile: str) -> str:
+    """BuildKit predefines arguments such as BUILDPLATFORM for FROM. The classic builder needs them declared."""
+    lines = list(FROM_LINE.finditer(dockerfile))
+    names = sorted({name for line in lines for name in PLATFORM_ARGUMENT.findall(line[0])})
+    start = lines[0].start() if lines else 0
+    return dockerfile[:start] + "".join(f"ARG {name}\n" for name in names) + dockerfile[start:]
 
 
 class IgnoreRules:
@@ -62,7 +72,7 @@ def context_of(build: Mapping[str, Any], protected: str = "") -> trees.Tree:
     kept |= {str(parent) for name in kept for parent in Path(name).parents}
     return {
         **{name: found[name] for name in kept - {trees.ROOT}},
-        DOCKERFILE: trees.Entry("file", text=text or dockerfile.read_text("utf-8")),
+        DOCKERFILE: trees.Entry("file", text=with_platform_arguments(text or dockerfile.read_text("utf-8-sig"))),
         # The Docker daemon removes these two files from the context if .dockerignore lists them.
         ".dockerignore": trees.Entry("file", text=f"{DOCKERFILE}\n.dockerignore\n"),
     }

@@ -40,6 +40,13 @@ def inspect(engine: Engine, name: str) -> dict[str, Any]:
         raise
 
 
+def platform_arguments(engine: Engine) -> dict[str, str]:
+    """The build arguments that BuildKit predefines, and the classic builder would leave empty."""
+    version = engine.get("/version")
+    values = {"OS": version["Os"], "ARCH": version["Arch"], "PLATFORM": f"{version['Os']}/{version['Arch']}"}
+    return {f"{side}{key}": value for side in ("BUILD", "TARGET") for key, value in values.items()}
+
+
 def build(
     engine: Engine, context: str, query: Mapping[str, str], logins: Iterable[Mapping[str, Any]], timeout: int
 ) -> None:

@@ -76,3 +76,8 @@ def pinned_reference(name: str, inspected: Mapping[str, Any]) -> str:
         return f"{repository}@{name.partition('@')[2]}"
     digests = sorted(each for each in inspected.get("RepoDigests") or () if image.repository_of(each) == repository)
     return str(digests[0] if digests else inspected["Id"])
+
+
+def platform_labels(inspected: Mapping[str, Any]) -> list[str]:
+    """The names of the image's labels that the registrar would read from a container."""
+    return sorted(name for name in (inspected.get("Config") or {}).get("Labels") or () if name.startswith("sutazai."))

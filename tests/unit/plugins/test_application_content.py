@@ -140,3 +140,22 @@ def test_a_service_uses_the_image_id_if_one_node_lacks_the_digest():
     assert swarm == {"image": "sha256:2", "mounts": []}
     with pytest.raises(AnsibleFilterError, match="changed while"):
         application_deployment(plan, [mounts, {"shop": {"api": [{}]}}], [pulled], logins)
+
+
+def test_an_image_cannot_register_a_service_or_a_route_through_its_labels():
+    inspected = {"Config": {"Labels": {"sutazai.x.service": "ai-agent", "sutazai.tags": "urlprefix-/", "version": "1"}}}
+    pulled = {"application": "shop", "services": ["api"], "name": "a:1", "reference": "sha256:2"}
+    service = {"name": "api", "swarm": {"container_labels": {"sutazai.tags": "own"}}}
+    plan = {"name": "shop", "state": "present", "delete_data": False, "services": [service]}
+    found = [{**pulled, "platform_labels": images.platform_labels(inspected)}]
+    swarm = application_deployment(plan, [{"shop": {"api": []}}], found, [])["services"][0]["swarm"]
+    assert swarm["container_labels"] == {"sutazai.x.service": "", "sutazai.tags": "own"}
+
+
+def test_buildkits_platform_arguments_are_declared_for_the_classic_builder():
+    rest = "FROM --platform=$BUILDPLATFORM golang AS a\nfrom tools-${TARGETARCH}\n"
+    assert (
+        context.with_platform_arguments(f"# escape=`\n{rest}")
+        == f"# escape=`\nARG BUILDPLATFORM\nARG TARGETARCH\n{rest}"
+    )
+    assert context.with_platform_arguments("FROM a\nRUN echo $TARGETOS") == "FROM a\nRUN echo $TARGETOS"

@@ -80,3 +80,15 @@ def test_only_unused_versions_of_listed_applications_are_deleted(tmp_path, check
     assert cleanup.deleted == [str(tmp_path / "shop/old"), f"{built}:old"]
     assert len(list(tmp_path.glob("*/*"))) == (4 if check_mode else 3)
     assert len(cleanup.engine.requests) == (0 if check_mode else 1)
+
+
+def test_the_error_of_the_platforms_registry_is_not_hidden(host):
+    host.engine.responses["/images/sha256:a/json"] = {"Id": "sha256:a"}
+    with pytest.raises(EngineRefused, match="no route"):
+        host.provide({**WANTED, "id": "sha256:a", "reference": DIGEST, "source": "build"})
+
+
+def test_the_platform_labels_of_an_image_are_returned(host):
+    labels = {"sutazai.service": "ai-agent", "maintainer": "x"}
+    host.engine.responses["/images/python:3/json"] = {"Id": "sha256:a", "Config": {"Labels": labels}}
+    assert host.provide(WANTED)["platform_labels"] == ["sutazai.service"]
