@@ -48,7 +48,8 @@
       {%- for item in groups | sutazai.platform.roles_with('backup_age', host) -%}
       {%- set _ = ages.update({item.component: hostvars[host]['__' ~ item.role ~ '_backup_age'] | default({})}) -%}
       {%- endfor -%}
-      {%- set _ = heard.update({host: {'said': hostvars[host].__status_said | default({}), 'backups': ages}}) -%}
+      {%- set expected = groups | sutazai.platform.roles_with('verify', host) | map(attribute='component') | list -%}
+      {%- set _ = heard.update({host: {'said': hostvars[host].__status_said | default({}), 'backups': ages, 'expected': expected}}) -%}
       {%- endfor -%}
       {{ heard }}
     __status_vips: "{{ groups['load_balancers'] | default([]) | map('extract', hostvars) | map('sutazai.platform.virtual_address') | select }}"

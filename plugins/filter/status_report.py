@@ -16,7 +16,7 @@ options:
   _input:
     description: >-
       The results, by host. Each has the keys C(said) and C(backups), both by component. An entry of C(said) has C(refusal) (an error message),
-      C(info) or C(leader), and C(detail).
+      C(info) or C(leader), and C(detail). The optional key C(expected) lists the components that the host's variables enable.
     type: dict
     required: true
   groups:

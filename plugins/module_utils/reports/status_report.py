@@ -81,6 +81,17 @@ def each(hosts: Sequence[str], up: Sequence[str], said: Mapping[str, Mapping[str
     }
 
 
+def switched_off(component: Component, hosts: Sequence[str], heard: Heard) -> list[str]:
+    """The hosts whose variables turn the component off. No group shows this."""
+    if component.speaks != "each" or not component.roles[0].only_if:
+        return []
+    return [
+        host
+        for host in hosts
+        if all(component.name not in heard.get(host, {}).get(key, ()) for key in ("expected", "said"))
+    ]
+
+
 def report(heard: Heard, groups: Groups) -> dict[str, dict[str, Any]]:
     """A row for each component that the inventory has: `heard` is what each host said, by component, and its backups' age."""
     rows = {}
@@ -91,12 +102,15 @@ def report(heard: Heard, groups: Groups) -> dict[str, dict[str, Any]]:
         answering = set(members(component, groups, "status_up_"))
         up = [host for host in hosts if host in answering]
         said = {host: heard[host]["said"][component.name] for host in up if component.name in heard[host]["said"]}
-        if (
-            component.speaks == "each" and component.roles[0].only_if and not said
-        ):  # no group shows whether the inventory uses it
+        off = switched_off(component, hosts, heard)
+        if off == hosts:
             continue
         ages, old = backups(component, groups, heard)
-        row = each(hosts, up, said) if component.speaks == "each" else cluster(hosts, up, said)
+        checked = [host for host in hosts if host not in off]
+        row = each(checked, up, said) if component.speaks == "each" else cluster(hosts, up, said)
+        row["problems"] += [
+            f"{host} was not checked, because {component.roles[0].only_if} is off for that host" for host in off
+        ]
         rows[component.name] = {"hosts": hosts, "up": up, **row, "backup_age_seconds": ages}
         rows[component.name]["problems"] += old
     return rows

@@ -159,3 +159,17 @@ def test_postgresqls_backups_are_elsewhere_and_each_repository_counts():
 def test_the_firewall_has_a_row_if_a_host_reports_it():
     rows = report(heard({"firewall": {"a-1": {"refusal": "no rules are loaded"}}}), groups({"a-1"}, all=["a-1"]))
     assert rows["firewall"]["problems"] == ["a-1: no rules are loaded"]
+
+
+@pytest.mark.parametrize("name", ["firewall", "applications"])
+def test_a_component_that_a_variable_enables_keeps_its_row_if_all_its_hosts_are_down(name):
+    down = {"a-1": {"said": {}, "backups": {}, "expected": [name]}}
+    row = report(down, groups(set(), swarm_managers=["a-1"]))[name]
+    assert (row["healthy"], row["problems"]) == (False, ["a-1 can't be reached"])
+
+
+def test_a_host_without_the_firewall_is_named_if_others_have_it():
+    hosts = {**heard({"firewall": {"a-1": WELL}}), "a-2": {"said": {}, "backups": {}, "expected": []}}
+    row = report(hosts, groups({"a-1", "a-2"}, all=["a-1", "a-2"]))["firewall"]
+    assert row["healthy"]
+    assert row["problems"] == ["a-2 was not checked, because firewall_enabled is off for that host"]
