@@ -52,6 +52,7 @@
           ansible.builtin.command:
             argv: >-
               {{ ['timeout', '30', 'docker', 'service', 'logs', '--timestamps', '--tail=' ~ lines | default(100) | int]
+                 + (['--raw'] if __logs_application.services[service | string].tty else [])
                  + (['--since=' ~ since] if since is defined else []) + [application ~ '_' ~ service] }}
           register: __logs
           check_mode: false

@@ -10,7 +10,7 @@ short_description: Deploy or remove all Swarm services of an application
 version_added: 0.2.0
 author: SutazAI platform team (@sutazai)
 description:
-  - Creates and updates an application's services at the same time, each after its dependencies, and waits until all of
+  - Creates and updates an application's services in parallel, each after its dependencies, and waits until all of
     them run. Services of the application that are not listed are removed first. Run the module on one manager.
   - A job runs once for each specification. If a job or an update fails, the module leaves the dependent services as
     they are, finishes the other services, and fails with the tasks' errors.
@@ -44,18 +44,19 @@ options:
     description:
       - Addresses of the nodes that have the application's networks, files and proxies. The module labels these nodes,
         and the services run only on labelled nodes. A node keeps its label until the application is removed.
-      - If the list is empty, the services can run on any node.
+      - An empty list labels no further node. Without this option, the services can run on any node.
     type: list
     elements: str
-    default: []
   wait_seconds:
-    description: Time to wait for each service after its dependencies are ready, in seconds.
+    description: >-
+      Time to wait for a service's next replica after its dependencies are ready, in seconds. The module then rolls an unfinished
+      update back, if the service's C(failure_action) is V(rollback).
     type: int
     default: 600
-  report_problems:
-    description: Whether to return errors in RV(problems) instead of failing. Use this option in tasks with C(no_log).
-    type: bool
-    default: false
+  parallel_services:
+    description: Number of services that start or update at the same time. A service that is not ready after 30 s no longer counts.
+    type: int
+    default: 12
 attributes:
   check_mode: {support: full, description: Reports the changes without applying them.}
   diff_mode: {support: full, description: "Shows the changed fields, but no environment values, commands or secrets."}
@@ -94,16 +95,11 @@ pinned:
   description: Host name of the node that holds each local volume.
   returned: always
   type: dict
-problems:
-  description: Error messages. Empty if all services have converged.
-  returned: always
-  type: list
-  elements: str
 """
 
-from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule, redacted
+from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import application
-from ansible_collections.sutazai.platform.plugins.module_utils.swarm.deployment import Deployment
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.deployment import PARALLEL_SERVICES, Deployment
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import (
     CONNECTION_ARGUMENTS,
     Engine,
@@ -124,19 +120,27 @@ def main() -> None:
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
             "delete_data": {"type": "bool", "default": False},
             "services": {"type": "list", "elements": "dict"},
-            "nodes": {"type": "list", "elements": "str", "default": []},
+            "nodes": {"type": "list", "elements": "str"},
             "wait_seconds": {"type": "int", "default": 600},
-            "report_problems": {"type": "bool", "default": False},
+            "parallel_services": {"type": "int", "default": PARALLEL_SERVICES},
         },
         supports_check_mode=True,
         required_if=[("state", "present", ("services",))],
     )
     given, absent = module.params, module.params["state"] == "absent"
+    if given["parallel_services"] < 1:
+        module.fail_json(msg=f"parallel_services is {given['parallel_services']}. Set it to 1 or more.")
     engine = Engine(given["socket"], newest=True)
-    deployment = Deployment(Cluster(engine), given["name"], given["wait_seconds"], module.check_mode, module.warn)
-    problems = []
+    deployment = Deployment(
+        Cluster(engine),
+        given["name"],
+        given["wait_seconds"],
+        module.check_mode,
+        module.warn,
+        given["parallel_services"],
+    )
     try:
-        planned = [] if absent else application.planned(given["name"], given["services"], bool(given["nodes"]))
+        planned = [] if absent else application.planned(given["name"], given["services"], given["nodes"] is not None)
         if module.check_mode and no_swarm_yet(engine):
             deployment.result.update(changed=bool(planned), created=[each.options["name"] for each in planned])
         elif absent:
@@ -144,10 +148,8 @@ def main() -> None:
         else:
             deployment.apply(planned, given["nodes"])
     except (ServiceError, PinError, WrongConstraint, EngineRefused, EngineUnreachable) as failure:
-        problems = redacted(str(failure)).splitlines()
-        if not given["report_problems"]:
-            module.fail_json(msg=str(failure), problems=problems, **deployment.result)
-    module.exit_json(problems=problems, **deployment.result)
+        module.fail_json(msg=str(failure), **deployment.result)
+    module.exit_json(**deployment.result)
 
 
 if __name__ == "__main__":

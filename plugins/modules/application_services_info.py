@@ -55,7 +55,7 @@ problems:
 services:
   description: >-
     For each deployed service, its C(state) (V(running), V(completed), V(degraded) or V(failed)), C(running),
-    C(replicas), C(image) and C(nodes).
+    C(replicas), C(image), C(tty) and C(nodes).
   returned: always
   type: dict
 pinned:
@@ -96,6 +96,7 @@ def report(
             "running": now.running,
             "replicas": now.wanted,
             "image": spec["TaskTemplate"]["ContainerSpec"]["Image"],
+            "tty": bool(spec["TaskTemplate"]["ContainerSpec"].get("TTY")),
             "nodes": sorted({hostnames.get(task["NodeID"], task["NodeID"]) for task in spread.running(own)}),
         }
         if now.state != "done":

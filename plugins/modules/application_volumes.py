@@ -46,13 +46,13 @@ removed:
 import time
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.sutazai.platform.plugins.module_utils.swarm.application import LABEL
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import (
     CONNECTION_ARGUMENTS,
     Engine,
     EngineRefused,
     EngineUnreachable,
 )
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.service import APPLICATION
 
 NOT_FOUND = 404
 IN_USE = 409
@@ -86,7 +86,7 @@ def main() -> None:
     try:
         volumes = [] if module.check_mode and not engine.there() else engine.get("/volumes")["Volumes"] or []
         for volume in sorted(
-            each["Name"] for each in volumes if (each.get("Labels") or {}).get(LABEL) in module.params["names"]
+            each["Name"] for each in volumes if (each.get("Labels") or {}).get(APPLICATION) in module.params["names"]
         ):
             if not module.check_mode:
                 delete(engine, volume, deadline)

@@ -34,6 +34,11 @@ options:
         type: str
         choices: [manager, worker]
         required: true
+  applications:
+    description: Names of the inventory's applications. With O(members), the module warns about each deployed application that is not listed.
+    type: list
+    elements: str
+    version_added: 0.2.0
   join_tokens:
     description: Whether to return the join tokens. Set C(no_log=true) on the task if you enable this option.
     type: bool
@@ -89,6 +94,11 @@ healthy:
   description: Whether the Swarm is healthy.
   returned: when O(members) is given
   type: bool
+unlisted:
+  description: One message for each deployed application that O(applications) does not list. The Swarm is still healthy.
+  returned: when O(members) and O(applications) are given
+  type: list
+  elements: str
 tokens:
   description: Join tokens, by node role.
   returned: with O(join_tokens)
@@ -108,6 +118,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine impo
     EngineUnreachable,
     has_ipvs,
 )
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.prepared import unlisted
 
 
 def health(engine: Engine, members: list[dict[str, Any]]) -> tuple[list[dict[str, Any]], list[str]]:
@@ -133,6 +144,7 @@ def main() -> None:
                     "role": {"type": "str", "choices": ["manager", "worker"], "required": True},
                 },
             },
+            "applications": {"type": "list", "elements": "str"},
             "join_tokens": {"type": "bool", "default": False, "no_log": False},
             "wait_seconds": {"type": "int", "default": 0},
         },
@@ -157,6 +169,10 @@ def main() -> None:
                 break
             time.sleep(1)
         result.update(nodes=nodes, problems=problems, healthy=not problems)
+        if wanted["applications"] is not None:
+            result["unlisted"] = unlisted((node["labels"] for node in nodes), wanted["applications"])
+            for message in result["unlisted"]:
+                module.warn(message)
     module.exit_json(**result)
 
 

@@ -54,6 +54,7 @@ options:
     description:
       - Time to wait until the tasks of drained nodes run on other nodes, in seconds. V(0) disables waiting.
       - If other nodes have enough capacity, the replacement tasks start before the old tasks stop.
+      - The module does not wait for an application's task whose placement rules or GPUs exclude all other nodes.
     type: int
     default: 0
   known_seconds:
@@ -156,7 +157,7 @@ def main() -> None:
         finally:
             ahead.end(engine, grown)
         if drained:
-            settle(engine, drained, watched, seconds, module.params["require_all_replicas"])
+            settle(engine, drained, watched, seconds, module.params["require_all_replicas"], returning=True)
     except (EngineRefused, EngineUnreachable, NotSettled) as failure:
         module.fail_json(msg=str(failure), **result)
     module.exit_json(**result)

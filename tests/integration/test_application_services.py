@@ -55,3 +55,11 @@ def test_a_failed_job_fails_the_module_and_the_health_check(daemon):
 def test_only_the_volumes_of_the_named_applications_are_deleted(daemon, check, left):
     done = run_module("application_volumes", {"socket": daemon.socket, "names": ["shop"]}, check)
     assert (done["removed"], set(daemon.volumes)) == (["shop_data"], left)
+
+
+def test_the_swarms_health_check_warns_about_an_unlisted_application(daemon):
+    daemon.nodes[0]["Spec"]["Labels"] = {"prepared.sutazai.shop": "true", "prepared.sutazai.blog": "true"}
+    members = [{"hostname": "a", "address": "10.0.0.1", "role": "manager"}]
+    found = run_module("swarm_info", {"socket": daemon.socket, "members": members, "applications": ["blog"]})
+    assert [message.split(",")[0] for message in found["unlisted"]] == ["The application shop is deployed"]
+    assert "shop is deployed" in str(found["warnings"])

@@ -16,7 +16,7 @@
         status_says:
           info:
             healthy: "{{ __swarm_health.healthy | default(false) }}"
-            problems: "{{ __swarm_health.problems | default([]) }}"
+            problems: "{{ __swarm_health.problems | default([]) + __swarm_health.unlisted | default([]) }}"
             leader: "{{ __status_nodes | selectattr('leader') | map(attribute='hostname') | first | default('') }}"
           detail:
             managers: "{{ __status_nodes | selectattr('role', 'equalto', 'manager') | map(attribute='hostname') | sort }}"

@@ -3,21 +3,20 @@
 
 from __future__ import annotations
 
-import graphlib
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.sutazai.platform.plugins.module_utils.swarm import pins
+from ansible_collections.sutazai.platform.plugins.module_utils.applications.order import start_order
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm import pins, prepared
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import service as model
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.managed import Change, Json, ServiceError
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.options import SERVICE_ARGUMENTS
 
-LABEL = "sutazai.application"
-# With the application's name, the label of the nodes that have its networks, files and proxies.
-PREPARED = "prepared.sutazai."
-START_INTERVAL_SECONDS = 3
+# Each check starts a process in the container. Many starting containers on one node must not overload it with checks.
+START_INTERVAL_SECONDS = (3, 10)
+CHECKS_PER_INTERVAL = 6
 # Swarm keeps five tasks of each replica, so a higher number of failures cannot be seen.
 GIVE_UP_AFTER = 4
 # Compose substitutes variables anywhere, and these fields often receive passwords.
@@ -36,7 +35,9 @@ class Planned:
 def services_of(application: str, services: Iterable[Json]) -> dict[str, Json]:
     """The application's deployed services by their names in Swarm."""
     return {
-        each["Spec"]["Name"]: each for each in services if (each["Spec"].get("Labels") or {}).get(LABEL) == application
+        each["Spec"]["Name"]: each
+        for each in services
+        if (each["Spec"].get("Labels") or {}).get(model.APPLICATION) == application
     }
 
 
@@ -47,6 +48,22 @@ def by_service(tasks: Iterable[Json]) -> dict[str, list[Json]]:
     return found
 
 
+def _healthcheck(check: Json, mode: str) -> Json:
+    if mode == "job":
+        # Swarm stops an unhealthy container, and a migration does not pass the check of its image's server.
+        return {**check, "test": ["NONE"], "start_interval_seconds": 0}
+    shortest, longest = START_INTERVAL_SECONDS
+    interval = check["interval_seconds"]
+    if check["test"][:1] in ([], ["NONE"]) or check["start_interval_seconds"] or interval <= shortest:
+        return check
+    return {
+        **check,
+        "start_interval_seconds": min(max(interval // CHECKS_PER_INTERVAL, shortest), longest),
+        # Docker uses the start interval only during the start period.
+        "start_period_seconds": check["start_period_seconds"] + interval,
+    }
+
+
 def _options(application: str, name: str, given: Json) -> dict[str, Any]:
     checked = ArgumentSpecValidator(SERVICE_ARGUMENTS).validate(given)
     if checked.error_messages:
@@ -54,23 +71,16 @@ def _options(application: str, name: str, given: Json) -> dict[str, Any]:
     options: dict[str, Any] = checked.validated_parameters
     if not options["image"]:
         raise ServiceError(f"The service {name} of {application} has no image. Set image or build.")
-    options["labels"] = {**options["labels"], LABEL: application}
+    options["labels"] = {**options["labels"], model.APPLICATION: application}
     # Swarm expands Go templates in environment values, and Compose does not.
     options["environment"] = {
         key: value.replace("{{", '{{"{{"}}') for key, value in model.strings(options["environment"]).items()
     }
-    options["mounts"] = [{**mount, "labels": {**mount["labels"], LABEL: application}} for mount in options["mounts"]]
+    options["mounts"] = [
+        {**mount, "labels": {**mount["labels"], model.APPLICATION: application}} for mount in options["mounts"]
+    ]
     options["give_up_after"] = options["give_up_after"] or GIVE_UP_AFTER
-    check = options["healthcheck"]
-    slow = check["test"][:1] not in ([], ["NONE"]) and check["interval_seconds"] > START_INTERVAL_SECONDS
-    if slow and not check["start_interval_seconds"] and options["mode"] != "job":
-        # Docker uses the start interval only during the start period.
-        period = check["start_period_seconds"] + check["interval_seconds"]
-        options["healthcheck"] = {
-            **check,
-            "start_interval_seconds": START_INTERVAL_SECONDS,
-            "start_period_seconds": period,
-        }
+    options["healthcheck"] = _healthcheck(options["healthcheck"], options["mode"])
     return options
 
 
@@ -85,7 +95,7 @@ def planned(application: str, services: Sequence[Json], only_prepared: bool) -> 
             )
         options = _options(application, name, entry["swarm"])
         if only_prepared:
-            options["constraints"] = [*options["constraints"], f"node.labels.{PREPARED}{application} == true"]
+            options["constraints"] = [*options["constraints"], f"node.labels.{prepared.label(application)} == true"]
         found[name] = Planned(
             name, list(entry.get("depends_on") or []), sorted(entry.get("pinned_volumes") or []), options
         )
@@ -95,17 +105,35 @@ def planned(application: str, services: Sequence[Json], only_prepared: bool) -> 
                 f"The service {service.name} depends on {', '.join(unknown)}, which {application} does not deploy."
             )
     try:
-        order = graphlib.TopologicalSorter({name: each.depends_on for name, each in found.items()}).static_order()
-        return [found[name] for name in order]
-    except graphlib.CycleError as cycle:
-        raise ServiceError(
-            f"depends_on of {application} has a cycle: {', '.join(cycle.args[1])}. Remove one dependency."
-        ) from None
+        return [found[name] for name in start_order({name: each.depends_on for name, each in found.items()})]
+    except ValueError as cycle:
+        raise ServiceError(f"{application}: {cycle} Remove one dependency.") from None
 
 
 def pinned_options(application: str, service: Planned) -> dict[str, Any]:
     constraints = [pins.constraint(application, volume) for volume in service.volumes]
     return {**service.options, "constraints": [*service.options["constraints"], *constraints]}
+
+
+def _volume_options(mounts: Iterable[Json]) -> dict[str, Json]:
+    return {
+        mount["Source"]: ((mount.get("VolumeOptions") or {}).get("DriverConfig") or {}).get("Options") or {}
+        for mount in mounts
+        if mount["Type"] == "volume" and mount.get("Source")
+    }
+
+
+def require_same_volumes(deployed: Iterable[Json], wanted: Iterable[Json]) -> None:
+    """Docker silently ignores new options of an existing volume, so the nodes would use different data under one name."""
+    before, after = (
+        _volume_options(mount for spec in specs for mount in spec["TaskTemplate"]["ContainerSpec"].get("Mounts") or ())
+        for specs in (deployed, wanted)
+    )
+    if changed := sorted(name for name in after if before.get(name, after[name]) != after[name]):
+        raise ServiceError(
+            f"driver_opts of the volume {', '.join(changed)} has changed, but Docker applies these options only when it "
+            "creates a volume. Give the volume a new name, or restore the options."
+        )
 
 
 def _hidden(value: Any, path: str, other: Any, mark: str) -> Any:

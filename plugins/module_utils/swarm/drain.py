@@ -19,10 +19,14 @@ def running_on(engine: Engine, nodes: list[Node]) -> set[str]:
     return services_on(nodes, engine.get("/tasks")) if nodes else set()
 
 
-def settle(engine: Engine, nodes: list[Node], watched: set[str], seconds: int, whole: bool = True) -> None:
+def settle(
+    engine: Engine, nodes: list[Node], watched: set[str], seconds: int, whole: bool = True, returning: bool = False
+) -> None:
     """Wait until nothing runs on these nodes and the watched services are whole without them."""
     deadline = time.monotonic() + seconds
-    while problems := unsettled(nodes, engine.get("/tasks"), engine.get("/services?status=true"), watched, whole):
+    while problems := unsettled(
+        nodes, engine.get("/tasks"), engine.get("/services?status=true"), watched, whole, returning
+    ):
         if time.monotonic() >= deadline:
             raise NotSettled(
                 f"Draining did not finish within {seconds} s ({'; '.join(problems)}). The nodes stay drained and get "

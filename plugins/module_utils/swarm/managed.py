@@ -184,6 +184,7 @@ class Service:
             given["labels"][model.LOGIN] = model.digest(content, f"{scope or self.name}-login", cluster.salt)
         self.changed = False
         self.progress = model.Progress("waiting", 0, 0)
+        self.most_running = 0
         self._template: Json | None = None
         self._earlier: set[str] | None = None
         self._seen: tuple[Json, Sequence[Json]] = ({}, [])
@@ -257,12 +258,32 @@ class Service:
         path = f"/services/{present['ID']}/update?version={present['Version']['Index']}"
         self.engine.request("POST", path, spec, headers=self._login)
 
+    def roll_back(self, present: Json) -> bool:
+        """Ends an unfinished update, if its policy is to roll back. Swarm itself waits forever for a task that fits on no node."""
+        spec, previous = present["Spec"], present.get("PreviousSpec")
+        if (
+            (present.get("UpdateStatus") or {}).get("State") != "updating"
+            or self.given["update"]["failure_action"] != "rollback"
+            or not previous
+            or previous["TaskTemplate"] == spec["TaskTemplate"]
+        ):
+            return False
+        path = f"/services/{present['ID']}/update?version={present['Version']['Index']}&rollback=previous"
+        self.engine.request("POST", path, spec)
+        self.changed = True
+        return True
+
+    def forget_failures(self) -> None:
+        """The tasks that have failed so far do not count for give_up_after."""
+        self._earlier = None
+
     def check(self, service: Json, tasks: Sequence[Json]) -> str:
         """Returns done, failed, waiting, or stalled if more waiting is unlikely to help. Records the result of a job."""
         limit, now = self.given["give_up_after"], time.monotonic()
         if self._earlier is None:
             self._earlier, self._moving = model.failed(tasks) if limit else set(), now
         self._seen, self.progress = (service, tasks), model.progress(service, tasks, self.changed)
+        self.most_running = max(self.most_running, self.progress.running)
         state = self.progress.state
         if state in ("done", "failed"):
             if model.is_job(service["Spec"]) and not model.job_result(service["Spec"]):

@@ -7,7 +7,7 @@ from collections.abc import Collection
 from typing import Any
 
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import pins
-from ansible_collections.sutazai.platform.plugins.module_utils.swarm.service import is_job
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.service import APPLICATION, is_job
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.state import Node, quorum_problems
 
 FINISHED = frozenset({"complete", "shutdown", "failed", "rejected", "orphaned", "remove"})
@@ -72,12 +72,17 @@ def _unfinished(task: Answer) -> bool:
 
 
 def unsettled(
-    nodes: list[Node], tasks: list[Answer], services: list[Answer], watched: set[str], whole: bool = True
+    nodes: list[Node],
+    tasks: list[Answer],
+    services: list[Answer],
+    watched: set[str],
+    whole: bool = True,
+    returning: bool = False,
 ) -> list[str]:
     """What still runs on these nodes, and which of the services that did aren't whole elsewhere yet.
 
     Of a dead node nobody knows what it runs: there only the others count. Unless `whole`, a service that still runs somewhere
-    may have tasks for which no node has room.
+    may have tasks for which no node has room. If the nodes are `returning`, an application's task that no other node may run waits for them.
     """
     names = {service["ID"]: service["Spec"]["Name"] for service in services}
     alive = {node.id: node.hostname for node in nodes if node.state == "ready"}
@@ -92,9 +97,17 @@ def unsettled(
         status = service.get("ServiceStatus") or {}
         running, desired = status.get("RunningTasks", 0), status.get("DesiredTasks", 0)
         excused = 0 if whole or not running else sum(_unplaced(task, service["ID"]) for task in tasks)
+        if returning and APPLICATION in (service["Spec"].get("Labels") or {}):
+            excused = max(excused, sum(_unplaced(task, service["ID"]) and _is_bound(task) for task in tasks))
         if service["ID"] in watched and running + excused < desired:
             found.add(f"{names[service['ID']]} has {running} of {desired} replicas on the remaining nodes")
     return sorted(found)
+
+
+def _is_bound(task: Answer) -> bool:
+    """Whether the task is pending because of its placement rules or a GPU, and not for lack of CPU or memory."""
+    reservations = ((task.get("Spec") or {}).get("Resources") or {}).get("Reservations") or {}
+    return bool(reservations.get("GenericResources")) or "insufficient resources" not in task["Status"]["Err"]
 
 
 def _unplaced(task: Answer, service_id: str) -> bool:

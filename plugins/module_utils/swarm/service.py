@@ -20,6 +20,8 @@ SECOND = 1_000_000_000
 OWNER = "sutazai.owner"
 #: Says with which login nodes get a service's image.
 LOGIN = "sutazai.registry-login"
+#: Names the application of a service or volume.
+APPLICATION = "sutazai.application"
 #: Marks a service that must never run twice.
 SINGLETON = "sutazai.singleton"
 #: Records the result of a job: completed or failed.

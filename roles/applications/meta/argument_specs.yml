@@ -59,9 +59,13 @@ argument_specs:
         type: int
         default: 1800
       applications_deploy_seconds:
-        description: Time to wait for an application's services during a deployment.
+        description: Time to wait for a job, or for a service's next replica. An unfinished update is then rolled back.
         type: int
         default: 600
+      applications_parallel_services:
+        description: Number of services that start or update at the same time. A service that is not ready after 30 s no longer counts.
+        type: int
+        default: 12
       applications_wait_seconds: &wait_seconds
         description: Time for which the health check waits for the services, and then for their instances in Consul.
         type: int

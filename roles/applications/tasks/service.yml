@@ -7,7 +7,7 @@
   sutazai.platform.application_services: >-
     {{ __applications_plan | selectattr('name', 'eq', item) | first
        | sutazai.platform.application_deployment(__applications_all_mounts, __applications_all_images, __applications_logins[item])
-       | combine({'wait_seconds': applications_deploy_seconds, 'nodes': ansible_play_hosts | map('extract', hostvars, 'platform_address') | list}) }}
+       | combine({'wait_seconds': applications_deploy_seconds, 'parallel_services': applications_parallel_services, 'nodes': __applications_prepared}) }}
   loop: "{{ __applications_plan | sort(attribute='state') | map(attribute='name') | list }}" # absent ones first, to free their resources
   when: __applications_deploys
 

@@ -3,6 +3,13 @@ __applications_managers_in_play: "{{ applications_managers | select('in', ansibl
 __applications_manager: "{{ (__applications_managers_in_play + applications_managers) | first }}"
 __applications_deploys: "{{ inventory_hostname == __applications_manager }}"
 __applications_outside: "{{ applications_nodes | reject('in', ansible_play_hosts) | list }}"
+# If tags leave out the networks or the proxies, a new node must not get tasks.
+__applications_other_tags: [application_network, application_proxy, application_postgresql]
+__applications_partial_run: >-
+  {{ __applications_other_tags | intersect(ansible_skip_tags) | length > 0
+     or (['all', 'applications', 'application_services'] | select('in', ansible_run_tags) | list == ['application_services']
+         and __applications_other_tags | difference(ansible_run_tags) | length > 0) }}
+__applications_prepared: "{{ [] if __applications_partial_run | bool else ansible_play_hosts | map('extract', hostvars, 'platform_address') | list }}"
 __applications_all_mounts: "{{ ansible_play_hosts | map('extract', hostvars, ['__applications_files', 'mounts']) | list }}"
 __applications_all_images: "{{ ansible_play_hosts | map('extract', hostvars, ['__applications_pulled', 'images']) | flatten }}"
 __applications_new_mounts: "{{ __applications_files.mounts.values() | map('dict2items') | flatten | map(attribute='value') | flatten }}"

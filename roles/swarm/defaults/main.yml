@@ -13,3 +13,4 @@ swarm_node_labels: {}
 swarm_health_timeout_seconds: 60
 swarm_drain_seconds: 300
 swarm_restart_drain: "{{ inventory_hostname in groups['agents'] | default([]) and groups['agents'] | length > 1 }}"
+swarm_applications: "{{ applications | default([], true) | map(attribute='name', default='') | list }}"

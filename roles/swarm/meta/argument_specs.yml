@@ -66,9 +66,15 @@ argument_specs:
           - Swarm does not move tasks back. The playbooks rebalance the agents. To rebalance another service, run C(docker service update --force).
         type: bool
         default: "{{ inventory_hostname in groups['agents'] | default([]) and groups['agents'] | length > 1 }}"
+      swarm_applications: &swarm_applications
+        description: Names of the inventory's applications. The health check warns about any other application that is deployed.
+        type: list
+        elements: str
+        default: "{{ applications | default([], true) | map(attribute='name', default='') | list }}"
   verify:
     short_description: Check that the Swarm is healthy
     options:
+      swarm_applications: *swarm_applications
       swarm_managers: *swarm_managers
       swarm_workers: *swarm_workers
       swarm_health_timeout_seconds: *swarm_health_timeout_seconds

@@ -2,6 +2,7 @@
 - name: Check the Swarm's health
   sutazai.platform.swarm_info:
     members: "{{ __swarm_members }}"
+    applications: "{{ swarm_applications }}"
     wait_seconds: "{{ ansible_check_mode | ternary(0, swarm_health_timeout_seconds) }}"
   register: __swarm_health
   when: __swarm_is_manager

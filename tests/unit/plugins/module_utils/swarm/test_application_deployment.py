@@ -5,6 +5,7 @@ from __future__ import annotations
 import copy
 import json
 import re
+from contextlib import suppress
 from datetime import UTC, datetime
 from types import SimpleNamespace
 from urllib.parse import parse_qs
@@ -16,6 +17,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm import (
     deployment,
     managed,
     pins,
+    prepared,
     removal,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import EngineRefused
@@ -119,9 +121,9 @@ class Swarm:
         self.reads, self.before = [], len(self.writes)
         return deployment.Deployment(Cluster(self), "shop", 60, check, pytest.fail)
 
-    def deploy(self, *services, check=False, nodes=()):
+    def deploy(self, *services, check=False, nodes=None):
         run = self.deployment(check)
-        run.apply(application.planned("shop", services, bool(nodes)), nodes)
+        run.apply(application.planned("shop", services, nodes is not None), nodes)
         return run.result
 
     def template(self, name):
@@ -253,7 +255,7 @@ def test_a_service_of_another_owner_is_not_replaced(swarm):
 
 def test_check_mode_reports_changes_without_secret_values(swarm):
     def api(secret):
-        mount = {"type": "volume", "source": "v", "target": "/v", "driver_options": {"o": secret}}
+        mount = {"type": "volume", "source": f"v{secret[-1]}", "target": "/v", "driver_options": {"o": secret}}
         return service(
             "api", environment={"X": secret}, args=[secret], healthcheck={"test": ["CMD", secret]}, mounts=[mount]
         )
@@ -272,12 +274,14 @@ def test_the_environment_is_spelled_as_in_compose(swarm):
     assert swarm.template("api")["ContainerSpec"]["Env"] == ["A=true", 'C={{"{{"}} x }}']
 
 
-@pytest.mark.parametrize(("docker", "interval"), [("26.1.5", 3 * 10**9), ("20.10.24", None)])
-def test_a_slow_health_check_starts_fast_if_docker_can(swarm, docker, interval):
+@pytest.mark.parametrize(
+    ("docker", "seconds", "interval"), [("26.1.5", 60, 10 * 10**9), ("26.1.5", 10, 3 * 10**9), ("20.10.24", 60, None)]
+)
+def test_a_slow_health_check_starts_fast_if_docker_can(swarm, docker, seconds, interval):
     swarm.nodes[1]["Description"]["Engine"]["EngineVersion"] = docker
-    swarm.deploy(service("api", healthcheck={"test": ["CMD", "true"], "interval_seconds": 60}))
+    swarm.deploy(service("api", healthcheck={"test": ["CMD", "true"], "interval_seconds": seconds}))
     check = swarm.template("api")["ContainerSpec"]["Healthcheck"]
-    assert (check.get("StartInterval"), check["StartPeriod"]) == (interval, 60 * 10**9)
+    assert (check.get("StartInterval"), check["StartPeriod"]) == (interval, seconds * 10**9)
 
 
 def test_an_unlisted_service_is_removed_with_its_secrets(swarm):
@@ -331,3 +335,152 @@ def test_a_drain_copies_no_singleton_and_waits_for_no_job_or_pinned_service(swar
     assert removal.unsettled([], [], services, set(swarm.services)) == [
         "shop_api has 0 of 1 replicas on the remaining nodes"
     ]
+
+
+def test_a_job_has_no_health_check(swarm):
+    swarm.deploy(service("own", mode="job", healthcheck={"test": ["CMD", "false"]}), service("image", mode="job"))
+    assert [swarm.template(name)["ContainerSpec"]["Healthcheck"]["Test"] for name in ("own", "image")] == [["NONE"]] * 2
+
+
+def slow_update(swarm, monkeypatch, seconds_per_replica):
+    """From now on, an update starts one new task in each period, and keeps the old specification for a rollback."""
+    old, start, rollbacks = swarm.services["shop_api"]["Spec"], swarm.now, []
+
+    def request(method, url, body=None, headers=None):
+        if url.endswith("&rollback=previous"):
+            rollbacks.append(url)
+        swarm.services["shop_api"].update(Spec=body, PreviousSpec=old, UpdateStatus={"State": "updating"})
+
+    def get(url):
+        present = swarm.services["shop_api"]
+        if url == "/tasks" and "UpdateStatus" in present:
+            started = min(3, int((swarm.now - start) // seconds_per_replica))
+            present["UpdateStatus"]["State"] = "completed" if started == 3 else "updating"
+            return [{**swarm.tasks[0], "Spec": present["Spec"]["TaskTemplate"]}] * started
+        return Swarm.get(swarm, url)
+
+    monkeypatch.setattr(swarm, "request", request)
+    monkeypatch.setattr(swarm, "get", get)
+    return rollbacks
+
+
+def test_the_time_limit_applies_to_each_replica(swarm, monkeypatch):
+    swarm.deploy(service("api"))
+    rollbacks = slow_update(swarm, monkeypatch, seconds_per_replica=50)
+    result = swarm.deploy(service("api", image="new", replicas=3, update={"failure_action": "rollback"}))
+    assert (result["updated"], rollbacks) == (["shop_api"], [])
+
+
+@pytest.mark.parametrize(("action", "expected"), [("rollback", 1), ("pause", 0)])
+def test_an_update_without_progress_is_rolled_back(swarm, monkeypatch, action, expected):
+    swarm.deploy(service("api"))
+    rollbacks = slow_update(swarm, monkeypatch, seconds_per_replica=1000)
+    with pytest.raises(ServiceError, match="Only 0 of 3 tasks") as failure:
+        swarm.deploy(service("api", image="new", replicas=3, update={"failure_action": action}))
+    assert len(rollbacks) == str(failure.value).count("rollback of shop_api has started") == expected
+
+
+def test_a_deployment_survives_a_leader_election(swarm, monkeypatch):
+    errors = {"/tasks": "The swarm does not have a leader.", "/services/create": "context deadline exceeded"}
+
+    def failing_once(call):
+        def wrapped(*arguments, **options):
+            if message := errors.pop(arguments[min(1, len(arguments) - 1)], None):
+                raise EngineRefused(503, message)
+            return call(*arguments, **options)
+
+        return wrapped
+
+    monkeypatch.setattr(swarm, "get", failing_once(swarm.get))
+    monkeypatch.setattr(swarm, "request", failing_once(swarm.request))
+    assert swarm.deploy(service("api"))["created"] == list(swarm.services) == ["shop_api"]
+    assert not errors
+
+
+def test_an_autoscaled_replica_count_survives_an_update(swarm):
+    swarm.deploy(service("api", replicas=-1))
+    swarm.services["shop_api"]["Spec"]["Mode"]["Replicated"]["Replicas"] = 7
+    assert not swarm.deploy(service("api", replicas=-1), check=True)["changed"]
+    result = swarm.deploy(service("api", replicas=-1, image="new"), check=True)
+    assert list(result["diff"][0]["after"]) == ["TaskTemplate.ContainerSpec.Image"]
+
+
+def test_a_local_volume_cannot_become_an_nfs_volume_under_the_same_name(swarm):
+    local = {"type": "volume", "source": "shop_data", "target": "/data"}
+    nfs = {**local, "driver_options": {"type": "nfs", "o": "addr=10.0.0.9", "device": ":/data"}}
+    swarm.deploy(service("db", volumes=["shop_data"], mounts=[local]))
+    with pytest.raises(ServiceError, match="driver_opts of the volume shop_data has changed"):
+        swarm.deploy(service("db", mounts=[nfs]))
+    assert len(swarm.writes) == swarm.before
+    assert swarm.deploy(service("db", mounts=[{**nfs, "source": "shop_shared"}]))["updated"] == ["shop_db"]
+
+
+def test_a_run_that_prepares_no_node_keeps_the_constraint_and_the_labels(swarm):
+    with pytest.raises(ServiceError, match="No node is prepared"):
+        swarm.deploy(service("api"), nodes=[])
+    swarm.deploy(service("api"), nodes=["10.0.0.1"])
+    assert not swarm.deploy(service("api"), nodes=[])["changed"]
+
+
+def test_an_application_is_reported_until_it_is_listed_or_removed(swarm):
+    def unlisted(*listed):
+        return prepared.unlisted((node["Spec"]["Labels"] for node in swarm.nodes), listed)
+
+    swarm.deploy(service("api"), nodes=["10.0.0.1", "10.0.0.2"])
+    assert [message.split(",")[0] for message in unlisted()] == ["The application shop is deployed"]
+    assert unlisted("shop") == []
+    swarm.deployment().remove(forget_volumes=False)
+    assert unlisted() == []
+
+
+@pytest.mark.parametrize(
+    ("reason", "gpus", "returning", "waits"),
+    [
+        ("scheduling constraints not satisfied on 1 node", {}, True, False),
+        ("scheduling constraints not satisfied on 1 node", {}, False, True),
+        ("insufficient resources on 1 node", {"GPU": 1}, True, False),
+        ("insufficient resources on 1 node", {}, True, True),
+    ],
+)
+def test_a_reboot_does_not_wait_for_a_task_that_no_other_node_may_run(swarm, reason, gpus, returning, waits):
+    swarm.deploy(service("api", generic_resources=gpus))
+    swarm.tasks[0].update(NodeID="", Status={"State": "pending", "Err": f"no suitable node ({reason})"})
+    services = [{**swarm.services["shop_api"], "ServiceStatus": {"RunningTasks": 0, "DesiredTasks": 1}}]
+    assert bool(removal.unsettled([], swarm.tasks, services, {"shop_api"}, returning=returning)) == waits
+
+
+@pytest.mark.parametrize(("image", "pause"), [("good", deployment.STABLE_SECONDS), ("flapping", 30)])
+def test_a_limited_number_of_services_start_together(swarm, monkeypatch, image, pause):
+    """The times are those of the simulated clock."""
+    starts, store = [], swarm.store
+    monkeypatch.setattr(swarm, "store", lambda spec: (starts.append(swarm.now - 1000), store(spec)))
+    services = [service(f"s{number}", image=image) for number in range(12)] + [service("last")]
+    with suppress(ServiceError):
+        swarm.deploy(*services)
+    assert starts == [0] * 12 + [pause]
+
+
+def test_the_time_limit_of_a_queued_service_starts_with_its_write(swarm):
+    services = [service(f"s{number}") for number in range(15)]
+    run = deployment.Deployment(Cluster(swarm), "shop", 10, False, pytest.fail, parallel=2)
+    run.apply(application.planned("shop", services, False), None)
+    assert len(run.result["created"]) == 15
+
+
+def test_a_service_may_fail_until_a_queued_service_is_ready(swarm, monkeypatch):
+    def get(url):
+        """The API fails in each second, and runs 10 s after the backend was created."""
+        found = Swarm.get(swarm, url)
+        if url != "/tasks" or not found:
+            return found
+        api, *backend = found
+        if backend and swarm.now >= datetime.fromisoformat(backend[0]["Status"]["Timestamp"]).timestamp() + 10:
+            return found
+        failed = {**api, "DesiredState": "shutdown", "Status": {"State": "failed"}}
+        failures = [{**failed, "ID": str(second)} for second in range(min(int(swarm.now) - 1000, 6))]
+        return [{**api, "Status": {"State": "starting"}}, *failures, *backend]
+
+    monkeypatch.setattr(swarm, "get", get)
+    run = deployment.Deployment(Cluster(swarm), "shop", 60, False, pytest.fail, parallel=1)
+    run.apply(application.planned("shop", [service("api"), service("backend")], False), None)
+    assert run.result["created"] == ["shop_api", "shop_backend"]
