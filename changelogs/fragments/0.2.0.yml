@@ -18,6 +18,8 @@ minor_changes:
   - >-
     swarm_service - a boolean in ``environment`` becomes ``true`` or ``false``, and null is omitted.
     Such values in ``agent_environment`` cause one rolling update.
+  - rabbitmq_objects - the new option ``on_node`` lets the module change a virtual host's default queue type on RabbitMQ 3.10.
+  - firewall - VRRP is open only if the platform has a virtual IP address.
   - registrar - containers can have a TCP check and their own check interval.
   - Agents and load balancers write an audit line for each request.
   - Each partition has backlog queues, so that one tenant's tasks do not delay another's. Tasks are ordered by tenant and agent.

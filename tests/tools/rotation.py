@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from tests.tools.run import CHECKOUT
 
 SUITES = {
+    "applications": "the sample applications through a rolling update, killed hosts, a drain, a build and a removal",
     "clusters": "17 hosts with the six-node Redis Cluster: the install, check mode, a second run, end-to-end tests",
     "failover": "the same 17 hosts: killed leaders, restores, scaling",
     "faults": "each host killed in turn under load, and a rolling restart of every component",
@@ -25,7 +26,8 @@ EVERY_RUN = frozenset(
         *("agent", "alertmanager", "artifact", "autoscaler", "backups", "base", "celery", "consul", "consul_service"),
         *("docker", "envoy_gateway", "exporter", "fabio", "guard", "haproxy", "keepalived", "ollama", "patroni"),
         *("pgbackrest", "pgbouncer", "pki", "prometheus", "rabbitmq", "redis", "registrar", "registry", "runtime"),
-        *("swarm", "firewall"),
+        *("swarm", "firewall", "applications", "application_network", "application_postgresql", "application_proxy"),
+        "application_redis",
     }
 )
 IN_ROTATION = {"envoy": "variants", "failover": "failover"}
@@ -35,10 +37,6 @@ NO_SERVER = (
 )
 #: Roles that CI doesn't apply, and where they are tested.
 NEVER = {
-    **dict.fromkeys(
-        ("application_network", "application_postgresql", "application_proxy", "application_redis", "applications"),
-        "lab only: `make lab LAB_APPLICATIONS=1`",
-    ),
     "chroma": FULL_LAB,
     "flower": "lab only: `make molecule`",
     "jaeger": FULL_LAB,

@@ -16,7 +16,7 @@ from tests.tools.servers import built, servers
 PYTHON = sys.executable
 LAB = [PYTHON, "-m", "lab"]
 TOOL = [PYTHON, "-m", "tests.tools.e2e"]
-SMALL = {"SIZE": "small"}
+SMALL = {"SIZE": "small", "LAB_APPLICATIONS": "1"}
 AS_A_USER = {"LAB_STRATEGY": "linear"}  # Ansible's own strategy and default settings
 # Of the integration tests: these talk to the lab's servers, and the last one stops some of them.
 WITH_ITS_DATABASE = "tests/integration/test_postgresql_partition.py"
@@ -136,6 +136,14 @@ def faults() -> list[Step]:
     return [
         under_load("each host, killed in turn", "killed"),
         under_load("a rolling restart of everything fails no request", "rolling_restart and not redis"),
+    ]
+
+
+def applications() -> list[Step]:
+    named = {"application_faults": "applications under faults", "application_operations": "applications on day two"}
+    return [
+        pytest(name, "-s", f"tests/e2e/{file}.py", environment=SMALL, needs=["converge"], show=True)
+        for file, name in named.items()
     ]
 
 
@@ -284,6 +292,7 @@ def lanes(suites: Collection[str]) -> list[list[Part]]:
             Part("e2e", platform_faults, after=[TALKED]),
             *([Part("e2e", manual)] if "manual" in suites else []),
             *([Part("e2e", faults)] if "faults" in suites else []),
+            *([Part("e2e", applications)] if "applications" in suites else []),
             *([Part("e2e", growth)] if "growth" in suites else []),
             Part("e2e", no_hosts),
             *([Part("molecule", lambda: molecule_stage(ci=True))] if variants else []),
