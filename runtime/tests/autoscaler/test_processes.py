@@ -8,6 +8,7 @@ import signal
 import subprocess
 import sys
 import time
+import urllib.parse
 import urllib.request
 from pathlib import Path
 
@@ -130,6 +131,13 @@ def test_a_hold_in_consul_and_the_metrics_of_the_one_that_decides(swarm, consul,
     prefix = settings["consul"]["prefix"]
     consul.put(f"{prefix}/hold", "maintenance by Ansible")
     consul.put(f"{prefix}/usage/node", report(95))
+    spec = {"Name": "shop_api", "Labels": {"sutazai.application": "shop"}, "Mode": {"Replicated": {"Replicas": 2}}}
+    services = {"label": ["sutazai.application"]}
+    for path, filters, answer in (
+        ("services", services, [{"ID": "api", "Spec": spec}]),
+        ("tasks", services | {"desired-state": ["ready", "running"]}, []),
+    ):
+        swarm.answers[f"/{path}?{urllib.parse.urlencode({'filters': json.dumps(filters)})}"] = answer
     one = start("one", metrics={"port": free_port})
     line = until(lambda: (one.lines() or [None])[-1], "a decision")
     assert (line["action"], line["reason"]) == ("hold", "Paused: maintenance by Ansible")
@@ -140,6 +148,8 @@ def test_a_hold_in_consul_and_the_metrics_of_the_one_that_decides(swarm, consul,
 
     text = until(lambda: "sutazai_autoscaler_leader 1.0" in shown() and shown())
     assert "sutazai_autoscaler_held 1.0" in text
+    desired = 'sutazai_application_desired_replicas{service="app-shop-api",swarm_service="shop_api"} 2.0'
+    until(lambda: desired in shown(), "the replicas of an application that has no rule")
     assert swarm.updates == []
     consul.delete(f"{prefix}/hold")
     until(lambda: swarm.replicas == 5, "scaled after the hold")

@@ -12,6 +12,7 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
+from sutazai_runtime.autoscaler.applications import ApplicationReplicas
 from sutazai_runtime.autoscaler.engine import Engine
 from sutazai_runtime.autoscaler.gauges import Gauges
 from sutazai_runtime.autoscaler.lock import Lock
@@ -50,11 +51,19 @@ def run(settings: Settings, stop: threading.Event) -> None:
     autoscaler = Autoscaler(
         settings, Engine(settings.docker_socket), consul, rabbitmq, lock, gauges, DecisionLog(settings.decision_log)
     )
+    replicas = ApplicationReplicas(Engine(settings.docker_socket))
+    threading.Thread(
+        target=replicas.follow, args=(stop, settings.interval_seconds), name="replicas", daemon=True
+    ).start()
+
+    def metrics() -> str:
+        return gauges.render() + replicas.render()
+
     servers = []
     if settings.metrics_port:
-        servers.append(MetricsServer(gauges.render, settings.metrics_address, settings.metrics_port))
+        servers.append(MetricsServer(metrics, settings.metrics_address, settings.metrics_port))
     if shown := settings.prometheus:
-        servers.append(MetricsServer(gauges.render, shown.address, shown.port, shown.tls))
+        servers.append(MetricsServer(metrics, shown.address, shown.port, shown.tls))
     try:
         autoscaler.run(stop)
     finally:

@@ -59,6 +59,12 @@ class Docker:
     def list_containers(self, filters: Filters) -> list[dict[str, Any]]:
         return list(self.request("GET", f"/containers/json?{_query(filters)}").data)
 
+    def list_services(self, filters: Filters) -> list[dict[str, Any]]:
+        return list(self.request("GET", f"/services?{_query(filters)}").data)
+
+    def list_tasks(self, filters: Filters) -> list[dict[str, Any]]:
+        return list(self.request("GET", f"/tasks?{_query(filters)}").data)
+
     def events(self, filters: Filters) -> Iterator[str]:
         """An empty line once the subscription is open, then one line for each event."""
         return self.api.stream(f"/v{self.version()}/events?{_query(filters)}")
