@@ -376,7 +376,8 @@ components:
           - {ports: [16400-16527], purpose: one Redis for each application, sources: [application_redis, application_hosts],
              tls: true, auth: host certificate and password}
           - {ports: [26400-26527], purpose: Sentinel, sources: [application_redis], tls: true, auth: host certificate and password}
-        units: [application-redis, "application-redis@*", "application-redis-sentinel@*"]
+        units: [application-redis, "application-redis@*", "application-redis-sentinel@*", "sutazai-application-redis-backup@*",
+                "sutazai-application-redis-check@*"]
         packages: ["redis*"]
         drain_steps: {drain: 70}
 

@@ -8,8 +8,9 @@ import uuid
 
 import pytest
 
-from tests.e2e.ledger import Edge
+from tests.e2e.ledger import Edge, eventually
 from tests.e2e.test_firewall import PROBE, targets
+from tests.e2e.test_prometheus import query
 
 pytestmark = pytest.mark.hosts("application_redis")
 STORE_PORTS = (5432, 5672, 6379, 11434)
@@ -64,6 +65,15 @@ def test_only_a_route_with_its_own_authentication_needs_no_key(edge):
     assert get(edge, "shop/planner/info", Authorization="Bearer own")["authorization"] == "Bearer own"
     for path in ("shop/api/", "blog/api/", "shop/planner-2/"):
         assert edge.request("GET", f"/apps/{path}", Authorization="Bearer own")[0] == 401
+
+
+def test_prometheus_knows_the_replicas_of_services_without_a_route(platform):
+    def running() -> dict[str, str]:
+        found = query(platform.group("monitoring")[0], "max by (swarm_service) (sutazai_application_running_replicas)")
+        return {each["metric"]["swarm_service"]: each["value"][1] for each in found}
+
+    wanted = {"shop_api": "2", "shop_worker": "1", "shop_planner": "1", "blog_api": "1"}
+    eventually(lambda: running() == wanted, "the replicas of all services")
 
 
 def test_an_application_reaches_only_its_own_stores(platform, member):

@@ -29,5 +29,7 @@ class Handler(BaseHTTPRequestHandler):
         self.do_GET()
 
 
+if os.environ.get("RELEASE") == "broken":
+    sys.exit("This release cannot start.")
 signal.signal(signal.SIGTERM, lambda *_: sys.exit())
 ThreadingHTTPServer(("", 8080), Handler).serve_forever()
