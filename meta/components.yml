@@ -390,7 +390,7 @@ components:
         only_if: applications
         # The role's own table opens these ports, so the entry lists none for the firewall.
         ports: [{published: true, purpose: requests and metrics, sources: [fabio, monitoring]}]
-        units: [sutazai-application-network]
+        units: [sutazai-application-network, docker]
         packages: [nftables]
         ask: [nft list table inet sutazai_applications, docker network ls]
 

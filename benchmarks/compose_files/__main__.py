@@ -79,6 +79,20 @@ def seconds_for_70_services(platform: plan.Platform) -> float:
     return round(time.monotonic() - started, 2)
 
 
+def page(results: dict[str, Any]) -> str:
+    seconds, files = results["seconds_for_70_services"], results["files"]
+    counts = Counter(result["outcome"] for result in files.values())
+    rows = [
+        [f"`{name}`", result["outcome"], " ".join(result["problems"][:1]) or ", ".join(result["settings"]) or None]
+        for name, result in files.items()
+    ]
+    return paragraphs(
+        table(["Outcome", "Files"], [[outcome, counts[outcome]] for outcome in OUTCOMES]),
+        f"The plan for 70 services in four files took {seconds} s.",
+        table(["File", "Outcome", "Settings or first problem"], rows),
+    )
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("directory", type=Path, help="a directory of Compose projects")
@@ -97,19 +111,11 @@ def main() -> None:
         files = {name: attempt(root / name, platform) for name in names}
     for result in files.values():
         result["problems"] = [text.replace(f"{root}/", "") for text in result["problems"]]
-    counts = Counter(result["outcome"] for result in files.values())
-    rows = [
-        [f"`{name}`", result["outcome"], " ".join(result["problems"][:1]) or ", ".join(result["settings"]) or None]
-        for name, result in files.items()
-    ]
-    text = paragraphs(
-        table(["Outcome", "Files"], [[outcome, counts[outcome]] for outcome in OUTCOMES]),
-        f"The plan for 70 services in four files took {seconds} s.",
-        table(["File", "Outcome", "Settings or first problem"], rows),
-    )
+    results = {"seconds_for_70_services": seconds, "files": files}
+    text = page(results)
     print(text)
     if arguments.record:
-        keep(RESULTS, {"seconds_for_70_services": seconds, "files": files}, text)
+        keep(RESULTS, results, text)
 
 
 if __name__ == "__main__":

@@ -16,7 +16,7 @@ from tests.tools.servers import built, servers
 PYTHON = sys.executable
 LAB = [PYTHON, "-m", "lab"]
 TOOL = [PYTHON, "-m", "tests.tools.e2e"]
-SMALL = {"SIZE": "small", "LAB_APPLICATIONS": "1"}
+SMALL = {"SIZE": "small"}
 AS_A_USER = {"LAB_STRATEGY": "linear"}  # Ansible's own strategy and default settings
 # Of the integration tests: these talk to the lab's servers, and the last one stops some of them.
 WITH_ITS_DATABASE = "tests/integration/test_postgresql_partition.py"
@@ -283,11 +283,12 @@ def lanes(suites: Collection[str]) -> list[list[Part]]:
 
     Only one platform runs at a time: two on two cores cause timeouts, and are no faster.
     """
+    samples = {"LAB_APPLICATIONS": "1"} if "applications" in suites else {}
     variants, large = "variants" in suites, {"clusters", "failover"} & set(suites)
     return [
         [
             Part("lint", lint_quickly),
-            Part("e2e", platform_hosts),
+            Part("e2e", lambda: with_environment(samples, platform_hosts())),
             Part("e2e", platform_sound, after=["integration: modules against own servers", "runtime: tests and wheel"]),
             Part("e2e", platform_faults, after=[TALKED]),
             *([Part("e2e", manual)] if "manual" in suites else []),

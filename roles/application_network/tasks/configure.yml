@@ -6,3 +6,22 @@
     encrypted: "{{ application_network_encrypted }}"
   register: __application_network_found # also if skipped, so that a result of preflight.yml is used only once
   when: not __application_network_is_current
+
+- name: Install the script that removes stale bridges before Docker starts
+  sutazai.platform.files:
+    files:
+      - {path: /usr/local/lib/sutazai, state: directory, mode: "0755"}
+      - {path: /usr/local/lib/sutazai/forget-bridges, content: "{{ lookup('ansible.builtin.file', 'forget_bridges.py', rstrip=false) }}", mode: "0644"}
+      - {path: /etc/systemd/system/docker.service.d, state: directory, mode: "0755"}
+      - path: /etc/systemd/system/docker.service.d/sutazai-applications.conf
+        mode: "0644"
+        content: |
+          # Managed by the Ansible role sutazai.platform.application_network.
+          [Service]
+          ExecStartPre=-/usr/bin/python3 -I /usr/local/lib/sutazai/forget-bridges /etc/docker/daemon.json
+  register: __application_network_script
+
+- name: Reload systemd # noqa: no-handler - Docker must have the setting before the first container starts
+  ansible.builtin.systemd_service:
+    daemon_reload: true
+  when: __application_network_script is changed

@@ -205,6 +205,7 @@ def test_every_role_that_follows_postgresqls_shared_variables_is_compared():
         "patroni_max_connections",
         "pgbouncer_postgresql_max_connections",
         "application_postgresql_max_connections",
+        "application_postgresql_reserved_connections",
     }
     assert following.pop("platform_postgresql_max_connections") == pooled
     assert following.pop("platform_postgresql_scope") == {"patroni_scope", "pgbackrest_stanza"}
