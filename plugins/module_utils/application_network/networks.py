@@ -7,9 +7,10 @@ import ipaddress
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
+from ..swarm.prepared import not_listed
+from ..swarm.service import APPLICATION
 from .rules import Application
 
-LABEL = "sutazai.application"
 INTERFACE = "com.docker.network.bridge.name"
 REDEPLOY = "Restore the setting, or deploy the application with `state: absent` first, which keeps its data."
 
@@ -24,7 +25,7 @@ def node_network(application: Application) -> dict[str, Any]:
         "ConfigOnly": True,
         "IPAM": {"Driver": "default", "Config": [{"Subnet": network["bridge_subnet"], "Gateway": network["gateway"]}]},
         "Options": {INTERFACE: network["interface"]},
-        "Labels": {LABEL: application["name"]},
+        "Labels": {APPLICATION: application["name"]},
     }
 
 
@@ -36,7 +37,7 @@ def swarm_networks(application: Application, encrypted: bool) -> list[dict[str, 
         "Internal": True,
         "IPAM": {"Driver": "default", "Config": [{"Subnet": network["overlay_subnet"]}]},
         "Options": {"encrypted": ""} if encrypted else {},
-        "Labels": {LABEL: application["name"]},
+        "Labels": {APPLICATION: application["name"]},
     }
     # Docker rejects labels on a network that takes its settings from another network.
     source = {"Network": node_network(application)["Name"]}
@@ -47,7 +48,7 @@ def owner(network: Network) -> str:
     """The name of the application to which a network belongs, or an empty string."""
     if _source(network).startswith(f"{network['Name']}_app-"):
         return str(network["Name"]).removesuffix("_bridge")
-    return str((network.get("Labels") or {}).get(LABEL, ""))
+    return str((network.get("Labels") or {}).get(APPLICATION, ""))
 
 
 def _source(network: Network) -> str:
@@ -135,10 +136,7 @@ def problems(
     applications: Sequence[Application], encrypted: bool, existing: Sequence[Network], routes: Sequence[Network]
 ) -> list[str]:
     """What prevents a deployment. `routes` is the output of `ip -json route`."""
-    found = [
-        f"The application {name} is deployed, but `applications` does not list it. List it again, with `state: absent` to remove it."
-        for name in sorted({owner(one) for one in existing} - {one["name"] for one in applications} - {""})
-    ]
+    found = not_listed({owner(one) for one in existing} - {""}, (one["name"] for one in applications))
     for application in applications:
         if application["state"] == "present":
             for wanted in (node_network(application), *swarm_networks(application, encrypted)):

@@ -6,6 +6,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
+from ..swarm.service import APPLICATION
 from . import models
 from .report import Service, setting
 
@@ -153,7 +154,7 @@ def labels(service: Service, key: str) -> dict[str, str]:
     for name in given:
         if name.lower().startswith(RESERVED_LABELS):
             service.reject(key, f"The label {name} is reserved for the platform.", "Use routes or scaling instead.")
-    return {**given, "sutazai.application": service.report.application}
+    return {**given, APPLICATION: service.report.application}
 
 
 def policy(given: Mapping[str, Any], defaults: Mapping[str, Any]) -> dict[str, Any]:

@@ -234,7 +234,7 @@ def roles_with(
         }
         for component, role, speaks in _here(groups, host, chosen)
         if has(role.name, entry)
-        and (not host or hostvars is None or is_enabled(role, lambda name: hostvars[host].get(name, None)))
+        and (not role.only_if or not host or hostvars is None or is_enabled(role, hostvars[host].get))
         and (entry not in OF_THE_FIRST_GROUP or not host or host in groups.get(role.groups[0], ()))
     ]
 
