@@ -5,7 +5,7 @@ ansible_ssh_private_key_file: "{{ lab_directory }}/ssh/id_ed25519"
 ansible_ssh_common_args: >-
   -o UserKnownHostsFile={{ lab_directory }}/ssh/known_hosts -o StrictHostKeyChecking=yes -o KexAlgorithms=curve25519-sha256
   -o Ciphers=aes128-gcm@openssh.com
-# Mitogen compresses by default, which takes most of the time to copy an image or a model.
+# Mitogen compresses by default, which costs CPU time for each copy of an image or a model.
 mitogen_ssh_compression: false
 
 # A container can't open as many files as a server.

@@ -85,6 +85,7 @@ def test_an_image_is_built_once_and_only_if_the_registry_lacks_it(tmp_path, serv
         {**task("empty"), "check_mode": True, "register": "checked"},
         {**task("empty", VERSION=2), "register": "built"},
         {**task("full", VERSION=2), "register": "known"},
+        # The play continues, so that the test can check the error message.
         {**task("empty", BROKEN=1), "register": "failure", "ignore_errors": True},
         {"ansible.builtin.copy": {"content": results, "dest": str(tmp_path / "results")}},
     ]

@@ -130,7 +130,10 @@ def main(settings: Path) -> None:
         if path.exists() and (removed := forget_bridges(path)):
             print(f"Removed the records of {removed} application bridges from {path}.")
     except (OSError, ValueError, struct.error) as error:
-        sys.exit(f"{path} was not changed: {error}.")
+        sys.exit(
+            f'{path} was not changed: {error}. If tasks fail with "network ... exists", stop Docker, move this file away, '
+            "start Docker and run the playbook site. You must then create your own local networks again."
+        )
 
 
 if __name__ == "__main__":
