@@ -99,7 +99,7 @@ pinned:
 
 from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import application
-from ansible_collections.sutazai.platform.plugins.module_utils.swarm.deployment import PARALLEL_SERVICES, Deployment
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.deployment import Deployment
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import (
     CONNECTION_ARGUMENTS,
     Engine,
@@ -110,6 +110,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine impo
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.managed import Cluster, ServiceError
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.pins import PinError
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.plan import WrongConstraint
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.rollout import PARALLEL_SERVICES
 
 
 def main() -> None:

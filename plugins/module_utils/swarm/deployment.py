@@ -1,16 +1,13 @@
 # Apache License 2.0 (see LICENSE)
-"""Deploys the services of an application in parallel, as far as their dependencies allow."""
+"""Validates, deploys or removes the services of an application, with their node labels, secrets and configs."""
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Sequence
-from datetime import datetime
 from typing import Any
 
-from ansible_collections.sutazai.platform.plugins.module_utils.swarm import application, pins, prepared, spread
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm import application, pins, prepared
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import service as model
-from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import EngineRefused
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.managed import (
     Change,
     Cluster,
@@ -18,24 +15,12 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm.managed imp
     Service,
     ServiceError,
 )
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.rollout import PARALLEL_SERVICES, Rollout
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.state import node_of
-
-# A container without a health check counts as running even if it crashes a moment later.
-STABLE_SECONDS = 5
-# Docker's errors after another client's update, during a leader election, and from an overloaded manager.
-TEMPORARY_ERRORS = ("out of sequence", "does not have a leader", "lost leader", "deadline exceeded")
-ELECTION_SECONDS = 60
-PARALLEL_SERVICES = 12
-# A service that is not ready after this time may need one that has not started, even without depends_on.
-SLOT_SECONDS = 30
 
 
 def _labels(node: Json) -> dict[str, str]:
     return dict(node["Spec"].get("Labels") or {})
-
-
-def _is_temporary(refused: EngineRefused) -> bool:
-    return any(text in str(refused) for text in TEMPORARY_ERRORS)
 
 
 class Deployment:
@@ -58,7 +43,6 @@ class Deployment:
             "pinned": {},
             "diff": [],
         }
-        self._first_seen: dict[str, float] = {}
 
     def remove(self, forget_volumes: bool) -> None:
         def dropped(key: str) -> bool:
@@ -96,7 +80,10 @@ class Deployment:
             for service in services.values():
                 self._record(service.name, service.compare(present.get(service.name)))
             return
-        self._converge(planned, services)
+        try:
+            Rollout(self.engine, self.name, services, self.seconds, self.parallel, self._record).run(planned)
+        finally:
+            self.result["changed"] |= any(service.changed for service in services.values())
         self._remove_files()
 
     def _places(
@@ -155,99 +142,6 @@ class Deployment:
             self.result["changed"] = True
             self.result["updated" if change.present else "created"].append(name)
             self.result["diff"].append(application.diff(name, change))
-
-    def _converge(self, planned: Sequence[application.Planned], services: dict[str, Service]) -> None:
-        """Each poll lists the services and the tasks once. A service has `seconds` for each of its replicas."""
-        states: dict[str, str] = {}
-        deadlines: dict[tuple[str, int], float] = {}
-        problems: dict[str, str] = {}
-        started: dict[str, float] = {}
-        while True:
-            present = application.services_of(self.name, self._read("/services"))
-            tasks = application.by_service(self._read("/tasks"))
-            for each in planned:
-                name, service = each.name, services[each.name]
-                if states.get(name) in ("done", "failed") or any(
-                    states.get(other) != "done" for other in each.depends_on
-                ):
-                    continue
-                if states.get(name) == "queued" or (
-                    name not in states and service.compare(present.get(service.name)).needed
-                ):
-                    recent = time.monotonic() - SLOT_SECONDS
-                    starting = sum(states[other] == "waiting" and started[other] > recent for other in started)
-                    if starting >= self.parallel:
-                        states[name] = "queued"
-                        continue
-                    started[name] = time.monotonic()
-                deadline = deadlines.setdefault((name, service.most_running), time.monotonic() + self.seconds)
-                try:
-                    states[name] = self._step(service, present.get(service.name), tasks, deadline)
-                except ServiceError as error:
-                    states[name], problems[name] = "failed", str(error)
-                except EngineRefused as refused:
-                    retry = _is_temporary(refused) and time.monotonic() < deadline
-                    states[name] = "waiting" if retry else "failed"
-                    if not retry:
-                        problems[name] = f"Docker rejected {service.name}: {refused}"
-                self.result["changed"] = self.result["changed"] or service.changed
-                if name in started and states[name] == "done":
-                    # The others may have failed only because they need this service.
-                    for other in [other for other in states if states[other] in ("waiting", "stalled")]:
-                        states[other] = "waiting"
-                        services[other].forget_failures()
-            if {"waiting", "queued"}.isdisjoint(states.values()):
-                break
-            time.sleep(1)
-        problems.update({name: services[name].problem(self.seconds) for name in states if states[name] == "stalled"})
-        if problems:
-            lines = list(problems.values())
-            if blocked := [each.name for each in planned if each.name not in states]:
-                lines.append(
-                    f"These services were left as they are, because a dependency failed: {', '.join(blocked)}."
-                )
-            raise ServiceError("\n".join(lines))
-
-    def _read(self, path: str) -> Any:
-        deadline = time.monotonic() + ELECTION_SECONDS
-        while True:
-            try:
-                return self.engine.get(path)
-            except EngineRefused as refused:
-                if not _is_temporary(refused) or time.monotonic() >= deadline:
-                    raise
-            time.sleep(1)
-
-    def _step(self, service: Service, present: Json | None, tasks: dict[str, list[Json]], deadline: float) -> str:
-        if not service.changed and (change := service.compare(present)).needed:
-            self._record(service.name, change)
-            service.write(change, self.seconds)
-            return "waiting"
-        if present is None:
-            raise ServiceError(f"{service.name} was removed by another client during the update.")
-        own = tasks.get(present["ID"], [])
-        state = service.check(present, own)
-        if state == "done" and not self._stable(own, min(STABLE_SECONDS, service.given["update"]["monitor_seconds"])):
-            state = "waiting"
-        if state == "failed":
-            raise ServiceError(service.problem(self.seconds))
-        if state != "done" and time.monotonic() >= deadline:
-            lines = [service.problem(self.seconds)]
-            if service.roll_back(present):
-                lines.append(f"The rollback of {service.name} has started, and can take a minute.")
-            raise ServiceError("\n".join(lines))
-        return state
-
-    def _stable(self, tasks: Sequence[Json], seconds: float) -> bool:
-        """Whether all running tasks have run for `seconds`. The first sighting covers a node whose clock is ahead."""
-        now = time.time()
-        starts = [
-            self._first_seen.setdefault(
-                task["ID"], min(now, datetime.fromisoformat(task["Status"]["Timestamp"]).timestamp())
-            )
-            for task in spread.running(tasks)
-        ]
-        return all(now - start >= seconds for start in starts)
 
     def _remove_files(self) -> None:
         """Also deletes the secrets and configs that an interrupted removal has left."""

@@ -19,6 +19,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm import (
     pins,
     prepared,
     removal,
+    rollout,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import EngineRefused
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.managed import Cluster, ServiceError
@@ -134,7 +135,7 @@ class Swarm:
 def swarm(monkeypatch):
     swarm = Swarm()
     clock = SimpleNamespace(time=lambda: swarm.now, monotonic=lambda: swarm.now, sleep=swarm.sleep)
-    monkeypatch.setattr(deployment, "time", clock)
+    monkeypatch.setattr(rollout, "time", clock)
     monkeypatch.setattr(managed, "time", clock)
     return swarm
 
@@ -449,7 +450,7 @@ def test_a_reboot_does_not_wait_for_a_task_that_no_other_node_may_run(swarm, rea
     assert bool(removal.unsettled([], swarm.tasks, services, {"shop_api"}, returning=returning)) == waits
 
 
-@pytest.mark.parametrize(("image", "pause"), [("good", deployment.STABLE_SECONDS), ("flapping", 30)])
+@pytest.mark.parametrize(("image", "pause"), [("good", rollout.STABLE_SECONDS), ("flapping", 30)])
 def test_a_limited_number_of_services_start_together(swarm, monkeypatch, image, pause):
     """The times are those of the simulated clock."""
     starts, store = [], swarm.store
