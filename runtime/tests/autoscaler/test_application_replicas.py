@@ -10,10 +10,11 @@ from urllib.parse import urlencode
 import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
-from sutazai_runtime.autoscaler.applications import DESIRED, LABEL, RUNNING, ApplicationReplicas
+from sutazai_runtime.autoscaler.applications import DESIRED, RUNNING, ApplicationReplicas
 from sutazai_runtime.clients.docker import Docker
 
 NOW = datetime(2026, 1, 1, 0, 1, tzinfo=UTC).timestamp()
+LABEL = "sutazai.application"
 SERVICES = "/services?" + urlencode({"filters": json.dumps({"label": [LABEL]})})
 TASKS = "/tasks?" + urlencode({"filters": json.dumps({"label": [LABEL], "desired-state": ["ready", "running"]})})
 TWO = {"Replicated": {"Replicas": 2}}

@@ -10,10 +10,10 @@ from datetime import datetime
 from typing import Any
 
 from sutazai_runtime.clients.docker import Docker
+from sutazai_runtime.core.applications import APPLICATION_LABEL, consul_prefix
 from sutazai_runtime.core.metrics import Labels, render
 
 log = logging.getLogger(__name__)
-LABEL = "sutazai.application"
 #: A container in a crash loop is running for a moment after each start.
 STABLE_SECONDS = 30
 DESIRED = "sutazai_application_desired_replicas"
@@ -45,9 +45,12 @@ def count_replicas(services: Sequence[Document], tasks: Sequence[Document], now:
             desired = max(1, len({task.get("NodeID") for task in own}))
         else:
             continue
-        name, application = spec["Name"], spec["Labels"][LABEL]
+        name, application = spec["Name"], spec["Labels"][APPLICATION_LABEL]
         # `service` has the form of the name in Consul, so that both sources raise the same alert.
-        labels = (("service", f"app-{application}-{name.removeprefix(f'{application}_')}"), ("swarm_service", name))
+        labels = (
+            ("service", consul_prefix(application) + name.removeprefix(f"{application}_")),
+            ("swarm_service", name),
+        )
         samples[DESIRED, labels] = desired
         samples[RUNNING, labels] = sum(is_stable(task, now) for task in own)
     return samples
@@ -64,10 +67,10 @@ class ApplicationReplicas:
 
     def refresh(self) -> None:
         try:
-            services = self.docker.list_services({"label": [LABEL]})
+            services = self.docker.list_services({"label": [APPLICATION_LABEL]})
             # The count in `/services?status=true` includes the tasks of a host that is down.
             # A task is `ready` while it waits for its restart delay.
-            filters = {"label": [LABEL], "desired-state": ["ready", "running"]}
+            filters = {"label": [APPLICATION_LABEL], "desired-state": ["ready", "running"]}
             tasks = self.docker.list_tasks(filters) if services else []
             self._samples, self._failure = count_replicas(services, tasks, self.clock()), ""
         except Exception as error:  # an unexpected response must not end the thread and leave old values

@@ -25,8 +25,9 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from sutazai_runtime.core.applications import APPLICATION_LABEL, consul_prefix
+
 PREFIX = "sutazai."
-APPLICATION_LABEL = f"{PREFIX}application"
 KEYS = ("service", "port", "tags", "check", "check-path", "check-interval", "metrics-path")
 CHECKS = ("http", "grpc", "tcp")
 #: Fabio and DNS follow within a second; a container that drains says so for longer than that.
@@ -86,7 +87,7 @@ def digest(text: str) -> str:
 
 def belongs_to(application: str, name: str, tags: str) -> bool:
     """Whether the name and the route are those that the platform gives to a service of the application."""
-    service = name.removeprefix(f"app-{application}-")
+    service = name.removeprefix(consul_prefix(application))
     prefix = f"/apps/{application}/{service}"
     return service != name and tags == f"urlprefix-{prefix}/ strip={prefix}"
 

@@ -8,7 +8,7 @@ import threading
 import time
 from collections.abc import Callable
 
-from sutazai_runtime.registrar.registrations import APPLICATION_LABEL
+from sutazai_runtime.core.applications import APPLICATION_LABEL
 
 #: The usual stop signals of images: nginx uses SIGQUIT and Apache uses SIGWINCH. Other signals, such as SIGHUP, request a reload.
 STOP_SIGNALS = {
