@@ -7,14 +7,16 @@
   register: __application_network_found # also if skipped, so that a result of preflight.yml is used only once
   when: not __application_network_is_current
 
-- name: Install the script that removes stale bridges before Docker starts
+- name: Install or remove the script that removes stale bridges before Docker starts
   sutazai.platform.files:
     files:
       - {path: /usr/local/lib/sutazai, state: directory, mode: "0755"}
-      - {path: /usr/local/lib/sutazai/forget-bridges, content: "{{ lookup('ansible.builtin.file', 'forget_bridges.py', rstrip=false) }}", mode: "0644"}
+      - path: /usr/local/lib/sutazai/forget-bridges
+        state: &state "{{ 'file' if __application_network_policy.applications | selectattr('state', 'eq', 'present') | list else 'absent' }}"
+        content: "{{ lookup('ansible.builtin.file', 'forget_bridges.py', rstrip=false) }}"
       - {path: /etc/systemd/system/docker.service.d, state: directory, mode: "0755"}
       - path: /etc/systemd/system/docker.service.d/sutazai-applications.conf
-        mode: "0644"
+        state: *state
         content: |
           # Managed by the Ansible role sutazai.platform.application_network.
           [Service]
