@@ -36,7 +36,7 @@
 
 - name: Write the configuration and systemd unit of the authenticating proxy
   sutazai.platform.files:
-    files: "{{ __guard_files[:1] + guard_extra_files + __guard_files[1:] }}" # after the directory, before the validation
+    files: "{{ [__guard_directory] + guard_extra_files + __guard_files }}" # the validation reads the extra files
   no_log: "{{ guard_settings_secret }}"
 
 - name: Start the authenticating proxy

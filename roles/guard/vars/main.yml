@@ -9,8 +9,8 @@ __guard_debians_drop_ins: /etc/systemd/system/haproxy.service.d
 __guard_debians_settings: |
   [Unit]
   ConditionPathExists={{ __guard_debians_drop_ins }}/sutazai.conf
+__guard_directory: {path: "{{ __guard_settings_file | dirname }}", state: directory, mode: "0755"}
 __guard_files:
-  - {path: "{{ __guard_settings_file | dirname }}", state: directory, mode: "0755"}
   - path: "{{ __guard_settings_file }}"
     content: "{{ guard_settings or lookup('sutazai.platform.template', 'guard.cfg.j2') }}"
     group: haproxy
