@@ -61,8 +61,8 @@
           failed_when: __logs.rc != 0 and __logs.stdout | length == 0 and __logs.stderr_lines | select('match', '[0-9]{4}-') | length == 0
 
         - name: Print the log lines
-          ansible.builtin.debug:
-            msg: "{{ (__logs.stdout_lines + __logs.stderr_lines) | sort }}"
+          sutazai.platform.display_text:
+            lines: "{{ (__logs.stdout_lines + __logs.stderr_lines) | sort }}"
 
         - name: Fail if the logs are incomplete
           ansible.builtin.assert:
