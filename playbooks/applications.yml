@@ -5,6 +5,14 @@
   hosts: "{{ ['swarm_managers', 'agents', 'application_redis', 'postgresql', 'rabbitmq'] | sutazai.platform.existing_groups(groups) }}"
   gather_facts: false
   tasks:
+    - name: Check the applications and their Compose files
+      sutazai.platform.preflight_inventory:
+        print_problems: true
+      run_once: true
+      when:
+        - applications | default([], true) | length > 0
+        - __preflight_inventory is not defined # site.yml has checked them
+      tags: [applications, application_services]
     - name: Group the hosts that serve applications
       ansible.builtin.group_by:
         key: "applications_on_{{ item }}"
@@ -19,12 +27,6 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Check the applications and their Compose files
-      sutazai.platform.preflight_inventory:
-        print_problems: true
-      run_once: true
-      when: __preflight_inventory is not defined # site.yml has checked them
-      tags: [applications, application_services]
     - name: Compare the deployed networks with the inventory
       ansible.builtin.include_role:
         name: sutazai.platform.application_network
