@@ -16,7 +16,7 @@ ROUTE_KEYS = ("port", "authentication", "check_path", "check_interval_seconds", 
 AUTHENTICATIONS = ("key", "own")
 SERVICE_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
 URL_PATH = re.compile(r"/[A-Za-z0-9._~/-]*")
-CHECK_INTERVAL_SECONDS = 2
+CHECK_INTERVAL_SECONDS = 5
 #: Consul removes an instance after 60 s of failed checks, so several checks must fit into that time.
 LONGEST_CHECK_INTERVAL_SECONDS = 20
 
@@ -29,6 +29,8 @@ class Labels:
     ports: list[dict[str, Any]] = field(default_factory=list)
     consul_service: str = ""
     route: str = ""
+    #: The route must reach a new container before the next old one stops. The first check may come before the container listens.
+    update_delay_seconds: int = 0
 
 
 def is_between(value: Any, lowest: int, highest: int) -> bool:
@@ -91,13 +93,15 @@ def service_labels(
     prefix = f"{ROOT}/{application}/{service}"
     labels.consul_service, labels.route = f"{prefixed(application)}-{service}", f"{prefix}/"
     labels.ports = [{"target": port, "published": 0, "protocol": "tcp", "mode": "host"}]
+    interval = settings.get("check_interval_seconds", CHECK_INTERVAL_SECONDS)
+    labels.update_delay_seconds = 2 * interval + 1
     labels.container = {
         "sutazai.service": labels.consul_service,
         "sutazai.port": str(port),
         # Fabio compares strings. Without the last slash, the route of `api` would also match `api-admin`.
         "sutazai.tags": f"urlprefix-{prefix}/ strip={prefix}",
         "sutazai.check": "http" if "check_path" in settings else "tcp",
-        "sutazai.check-interval": f"{settings.get('check_interval_seconds', CHECK_INTERVAL_SECONDS)}s",
+        "sutazai.check-interval": f"{interval}s",
     }
     for key in ("check_path", "metrics_path"):
         if key in settings:

@@ -16,8 +16,6 @@ SWARM_NAME = re.compile(r"(?=.{1,63}$)[A-Za-z0-9]+([_-]+[A-Za-z0-9]+)*")
 MODES = {"replicated": "replicated", "global": "global", "replicated-job": "job"}
 ONE_OFF_NAME = re.compile(r"(^|[_.-])(init|migrat|seed|setup|bootstrap|import|create|pull)", re.IGNORECASE)
 TOOL_IMAGES = ("busybox", "alpine", "bash", "curlimages/curl", "minio/mc", "amazon/aws-cli", "flyway/flyway")
-# The route must reach a new container before the next old one stops.
-ROUTED_UPDATE_DELAY_SECONDS = 5
 
 
 def names(service: Service) -> list[str]:
@@ -174,5 +172,6 @@ def plan(
     swarm["container_labels"].update(labels.container)
     swarm["ports"] = labels.ports
     if labels.route and not singleton and "update" in swarm:
-        swarm["update"].setdefault("delay_seconds", ROUTED_UPDATE_DELAY_SECONDS)
+        for policy in ("update", "rollback"):
+            swarm[policy].setdefault("delay_seconds", labels.update_delay_seconds)
     return {**result, "consul_service": labels.consul_service, "route": labels.route}

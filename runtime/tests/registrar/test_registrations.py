@@ -138,6 +138,12 @@ def test_a_tcp_check_has_its_own_interval():
 SHOP = labels(application="shop", service="app-shop-api", tags="urlprefix-/apps/shop/api/ strip=/apps/shop/api")
 
 
+def test_only_an_applications_instance_survives_two_failed_checks():
+    for given, failures in ((SHOP, 3), (labels(), None)):
+        (made,) = of(Labels=given)[0].values()
+        assert [made["Check"].get(f"FailuresBefore{state}") for state in ("Warning", "Critical")] == [failures] * 2
+
+
 def test_empty_labels_count_as_missing():
     made, wrong = of(Labels={**SHOP, "sutazai.grpc.service": "", "sutazai.check-path": ""})
     assert ([each["Check"]["HTTP"] for each in made.values()], wrong) == (["http://10.0.0.1:32768/health"], [])

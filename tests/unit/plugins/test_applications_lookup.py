@@ -107,7 +107,8 @@ def test_the_sample_application_becomes_stores_a_job_and_services(query, tmp_pat
     assert api["swarm"]["environment"]["PRICE_FORMAT"] == "$%.2f {{ as it is }}"
     assert api["swarm"]["networks"][0]["aliases"] == ["api", "shop-backend"]
     assert f"{first['network']['gateway']} postgres" in api["swarm"]["extra_hosts"]
-    assert api["swarm"]["update"] == {"order": "start-first", "failure_action": "rollback", "delay_seconds": 5}
+    assert api["swarm"]["update"] == {"order": "start-first", "failure_action": "rollback", "delay_seconds": 11}
+    assert api["swarm"]["rollback"] == {"order": "start-first", "delay_seconds": 11}
     assert "sutazai.singleton" not in api["swarm"]["labels"]
     assert (planner["swarm"]["update"]["order"], planner["swarm"]["labels"]["sutazai.singleton"]) == (
         "stop-first",

@@ -34,6 +34,9 @@ CHECKS = ("http", "grpc", "tcp")
 CHECK_INTERVAL, CHECK_TIMEOUT = "1s", "2s"
 #: Should this host's registrar be gone, too. Consul's least is a minute.
 DEREGISTER_AFTER = "1m"
+#: One missed check on a busy host must not remove an application's only instance. Unlike its configuration files, Consul's API does not
+#: derive the first threshold from the second, and Fabio routes to no instance with a warning.
+APPLICATION_THRESHOLDS = {"FailuresBeforeWarning": 3, "FailuresBeforeCritical": 3}
 OWNER, DEFINITION, TOKEN = "registrar", "definition", "token"
 
 
@@ -128,7 +131,7 @@ def registration(
         "Port": port,
         "Tags": [tag.strip() for tag in said.get("tags", "").split(",") if tag.strip()],
         "Meta": meta,
-        "Check": check_of(kind, address, port, path, interval),
+        "Check": {**check_of(kind, address, port, path, interval), **(APPLICATION_THRESHOLDS if application else {})},
     }
     # Consul doesn't show a check as it was registered; whether it is this one is told by a digest.
     meta[DEFINITION] = digest(json.dumps(made, sort_keys=True))
