@@ -183,6 +183,11 @@ tests:
       - {series: 'haproxy_backend_http_responses_total{job="haproxy",host="lb-1",proxy="gateways",code="5xx"}', values: 0+10x30}
       - {series: 'rabbitmq_detailed_queue_messages_ready{vhost="/",queue="work",host="rabbitmq-1"}', values: 0x5 7x30}
       - {series: 'rabbitmq_detailed_queue_consumers{vhost="/",queue="work",host="rabbitmq-2"}', values: 2x5 0x30}
+      - {series: 'rabbitmq_detailed_queue_messages_ready{vhost="app-shop",queue="work",host="rabbitmq-1"}', values: 7x35}
+      - {series: 'rabbitmq_detailed_queue_consumers{vhost="app-shop",queue="work",host="rabbitmq-1"}', values: 2x5 0x30}
+      # This queue never had a consumer.
+      - {series: 'rabbitmq_detailed_queue_messages_ready{vhost="app-shop",queue="rejected",host="rabbitmq-1"}', values: 7x35}
+      - {series: 'rabbitmq_detailed_queue_consumers{vhost="app-shop",queue="rejected",host="rabbitmq-1"}', values: 0x35}
     alert_rule_test:
       - eval_time: 80s
         alertname: NoGateway
@@ -198,6 +203,8 @@ tests:
         alertname: NobodyWorks
         exp_alerts:
           - exp_labels: {severity: critical, vhost: /, queue: work}
+            exp_annotations: {summary: "Queue work has messages but no consumers.", runbook: docs/alerts.md#nobodyworks}
+          - exp_labels: {severity: critical, vhost: app-shop, queue: work}
             exp_annotations: {summary: "Queue work has messages but no consumers.", runbook: docs/alerts.md#nobodyworks}
   - name: a Jaeger is away for long
     interval: 10s

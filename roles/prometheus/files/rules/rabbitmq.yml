@@ -26,6 +26,7 @@ groups:
         expr: >-
           max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{queue!~".*dead-letters.*"}) > 0
           unless max by (vhost, queue) (rabbitmq_detailed_queue_consumers) > 0
+          unless max by (vhost, queue) (max_over_time(rabbitmq_detailed_queue_consumers{vhost=~"app-.+"}[1d])) == 0
         for: 1m
         labels: {severity: critical}
         annotations:
