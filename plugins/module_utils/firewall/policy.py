@@ -54,10 +54,16 @@ class Platform:
             return []
         name = f"firewall_host_addresses of {host}"
         more = settings.items(name, self.variable(host, "firewall_host_addresses", ""))
-        if "load_balancers" in groups:  # the kernel may choose the virtual address as the source of a connection
-            virtual = self.variable(host, "keepalived_virtual_address", "") or self.variable(host, "platform_vip", "")
-            more += [settings.address("platform_vip", virtual)] if virtual else []
+        if virtual := self.virtual_address(host):  # the kernel may choose it as the source of a connection
+            more += [virtual]
         return [settings.address(f"platform_address of {host}", main), *(settings.address(name, one) for one in more)]
+
+    def virtual_address(self, host: str) -> str:
+        """Empty unless the host is a load balancer."""
+        if host not in self.groups.get("load_balancers", ()):
+            return ""
+        virtual = self.variable(host, "keepalived_virtual_address", "") or self.variable(host, "platform_vip", "")
+        return settings.address("platform_vip", virtual) if virtual else ""
 
     def members(self, hosts: Sequence[str]) -> dict[str, list[str]]:
         """The addresses of these hosts, by group."""
@@ -231,4 +237,5 @@ def policy(platform: Platform, host: str) -> Policy:
         runs_agents="agent" in roles,
         runs_applications="application_network" in roles,
         container_resolver=settings.address("docker_dns_address", resolver) if resolver else "",
+        virtual_address=platform.virtual_address(host),
     )

@@ -59,6 +59,7 @@ class Policy:
     runs_agents: bool
     runs_applications: bool
     container_resolver: str
+    virtual_address: str
 
 
 def _sets(peers: Peers) -> Iterator[str]:
@@ -129,9 +130,18 @@ def _published(policy: Policy) -> Iterator[str]:
     yield "counter drop"
 
 
+def _output(address: str) -> Iterator[str]:
+    """A failed load balancer keeps the virtual address for a moment. Without the refusal, the client's next SYN reaches the new holder."""
+    refusal = "tcp flags & (rst | ack) == rst | ack tcp sequence 0"
+    yield "type filter hook output priority filter; policy accept;"
+    yield f'oifname != "lo" {"ip6" if ":" in address else "ip"} saddr {address} {refusal} counter drop'
+
+
 def render(policy: Policy) -> str:
     """A script for `nft -f` that replaces the table in one transaction."""
     chains = {"input": _input(policy), "forward": _forward(policy), "published": _published(policy)}
+    if policy.virtual_address:
+        chains["output"] = _output(policy.virtual_address)
     if policy.runs_agents:
         chains["agent_egress"] = iter(
             [*_accept(policy, "egress", "daddr"), "counter reject with icmpx type admin-prohibited"]

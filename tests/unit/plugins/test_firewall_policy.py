@@ -226,3 +226,9 @@ def test_the_ports_of_sshd_are_read_from_its_configuration(monkeypatch):
     output = "port 22\nlistenaddress [::]:2222\nlistenaddress 0.0.0.0:2222\n"
     monkeypatch.setattr(firewall_host, "SSHD", __file__)
     assert firewall_host.Firewall(SimpleNamespace(run_command=lambda _: (0, output, ""))).sshd_ports() == {2222}
+
+
+def test_only_a_load_balancer_drops_the_refusals_of_the_virtual_address():
+    drop = "ip saddr 10.0.0.200 tcp flags & (rst | ack) == rst | ack tcp sequence 0 counter drop"
+    assert drop in rules("load_balancers", platform_vip="10.0.0.200").partition("chain output {")[2]
+    assert "chain output" not in rules("gateways", platform_vip="10.0.0.200")
