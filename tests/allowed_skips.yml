@@ -18,7 +18,7 @@
 
 # The three-host lab has no hosts for these components, and no Redis Cluster. Guard, backups and consul_service have tests for their Molecule scenarios.
 - step: "^e2e: "
-  tests: '\.test_(applications|chroma|envoy|flower|jaeger|neo4j|otel_collector|redis|redis_copier|victoriametrics|guard|backups|consul_service)::'
+  tests: '\.test_(chroma|envoy|flower|jaeger|neo4j|otel_collector|redis|redis_copier|victoriametrics|guard|backups|consul_service)::'
   reason: got empty parameter set|no mesh in this inventory
 - {step: "^e2e: ", tests: "test_haproxy::test_who_asks_too_often", reason: got empty parameter set}
 - {step: "^e2e: ", tests: test_request, reason: no (chroma|tracing) in this inventory}

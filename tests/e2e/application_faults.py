@@ -13,7 +13,7 @@ import pytest
 
 from lab import installed
 from tests.e2e.ledger import RETRY_AFTER_SECONDS, Edge, eventually
-from tests.e2e.under_load import clients, docker, play, wait_until_healthy
+from tests.e2e.under_load import clients, docker, leads, play, wait_until_healthy
 
 API = "/apps/shop/api/"
 STORE_CLIENTS = ("redis", "celery", "psycopg", "pika", "ollama")
@@ -30,13 +30,15 @@ class Requests:
         while not stop.wait(0.2):
             status, body = self.edge.request(method, API)
             if status != 200:
+                print(f"{time.strftime('%T')} {method} is retried after {status} {body[:100]}")
                 self.retried += 1
                 time.sleep(RETRY_AFTER_SECONDS)
                 status, body = self.edge.request(method, API)
             if status == 200:
                 self.releases.append(json.loads(body)["RELEASE"])
             else:
-                self.failed.append((time.strftime("%T"), method, status, body[:100]))
+                print(f"{time.strftime('%T')} {method} failed with {status} {body[:100]}")
+                self.failed.append((method, status, body[:100]))
 
     def wait_for(self, number: int) -> None:
         wanted = len(self.releases) + number
@@ -73,8 +75,12 @@ def test_a_rolling_update_fails_no_request():
 
 
 @pytest.mark.parametrize("host", installed.HOSTS["small"])
-def test_a_killed_host_fails_no_request_and_the_stores_resume(host):
+def test_a_killed_host_fails_no_request_and_the_stores_resume(host, platform):
     text, resumed = uuid.uuid4().hex, {}
+    replicas = (
+        platform.nodes[host].run("docker ps --quiet --filter label=com.docker.swarm.service.name=shop_api").split()
+    )
+    print(f"\n{time.strftime('%T')} {host} has {len(replicas)} replicas and leads {leads(platform.nodes[host])}")
     with load() as requests:
 
         def use(client: str, text: str) -> dict:

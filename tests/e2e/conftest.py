@@ -102,13 +102,15 @@ class Node:
             found.add((program[1] if program else "", address.strip("[]"), int(port)))
         return found
 
+    @cached_property
+    def public_listeners(self) -> set[tuple[str, str, int]]:
+        """Without loopback and the applications' gateway addresses, which test_applications.py probes."""
+        shown = self.run("ip -oneline -4 address show dev lo label lo:apps")
+        gateways = re.findall(r"inet ([\d.]+)", shown)
+        return {one for one in self.listeners if not one[1].startswith(("127.", "::1")) and one[1] not in gateways}
+
     def exposed(self, program: str) -> set[int]:
-        """Ports on which a program listens on more than loopback."""
-        return {
-            port
-            for name, address, port in self.listeners
-            if name == program and not address.startswith(("127.", "::1"))
-        }
+        return {port for name, _address, port in self.public_listeners if name == program}
 
     def loopback(self, program: str) -> set[int]:
         return {port for name, address, port in self.listeners if name == program and address.startswith("127.")}

@@ -67,6 +67,7 @@ def test_only_a_route_with_its_own_authentication_needs_no_key(edge):
         assert edge.request("GET", f"/apps/{path}", Authorization="Bearer own")[0] == 401
 
 
+@pytest.mark.usefixtures("member")
 def test_prometheus_knows_the_replicas_of_services_without_a_route(platform):
     def running() -> dict[str, str]:
         found = query(platform.group("monitoring")[0], "max by (swarm_service) (sutazai_application_running_replicas)")

@@ -14,6 +14,7 @@ EXPOSED = {
     "epmd": {4369},
     "redis-server": {6379, 16379},
     "redis-sentinel": {26379},
+    "redis-check-rdb": {*range(16400, 16528), *range(26400, 26528)},  # the applications' Redis and Sentinel
     "docker-registry": {5000},
     "postgres": {5432},
     "patroni": {8008},
@@ -43,8 +44,8 @@ def test_only_what_is_meant_to_be_reached_listens(node):
     # Ports from 32768 on are given out by the kernel; nothing of ours listens there.
     surprising = {
         (program, address, port)
-        for program, address, port in node.listeners
-        if not address.startswith(("127.", "::1")) and port not in EXPOSED.get(program, set()) and program != "systemd"
+        for program, address, port in node.public_listeners
+        if port not in EXPOSED.get(program, set()) and program != "systemd"
     }
     assert surprising <= {("dnsmasq", "169.254.53.53", 53)}  # link-local, for this host's containers
 

@@ -39,8 +39,10 @@ def test_only_hosts_of_the_platform_may_ask_and_nobody_may_change_models(node):
     status = "-o /dev/null -w '%{http_code}'"
     assert ask(node, "/api/tags", options=status) == "403"
     assert ask(node, "/api/tags", options=f"{HOST} {status}") == "200"
-    for path in ("/api/pull", "/api/delete", "/api/create", "/"):
+    for path in ("/api/pull", "/api/delete", "/api/create", "/api/push"):
         assert ask(node, path, {"model": MODEL}, options=f"{HOST} {status}") == "404", path
+    # The clients of applications test the connection with this path.
+    assert ask(node, "/", options=f"{HOST} {status}") == ("200" if node.variables["has_applications"] else "404")
     assert ask(node, "/api/tags/../delete", {"model": MODEL}, options=f"{HOST} --path-as-is {status}") == "400"
 
 

@@ -21,7 +21,7 @@
         __inventory: >-
           {%- set hosts = {} -%}
           {%- for host in groups['all'] -%}
-          {%- set values = {} -%}
+          {%- set values = {'has_applications': 'applications' in hostvars[host] | list} -%}
           {%- for name in __names if hostvars[host][name] is defined -%}
           {%- set _ = values.update({name: hostvars[host][name]}) -%}
           {%- endfor -%}

@@ -26,7 +26,8 @@ EVERY_RUN = frozenset(
         *("agent", "alertmanager", "artifact", "autoscaler", "backups", "base", "celery", "consul", "consul_service"),
         *("docker", "envoy_gateway", "exporter", "fabio", "guard", "haproxy", "keepalived", "ollama", "patroni"),
         *("pgbackrest", "pgbouncer", "pki", "prometheus", "rabbitmq", "redis", "registrar", "registry", "runtime"),
-        *("swarm", "firewall"),
+        *("swarm", "firewall", "applications", "application_network", "application_postgresql", "application_proxy"),
+        "application_redis",
     }
 )
 IN_ROTATION = {"envoy": "variants", "failover": "failover"}
@@ -36,10 +37,6 @@ NO_SERVER = (
 )
 #: Roles that CI doesn't apply, and where they are tested.
 NEVER = {
-    **dict.fromkeys(
-        ("application_network", "application_postgresql", "application_proxy", "application_redis", "applications"),
-        "lab only: `make lab LAB_APPLICATIONS=1`",
-    ),
     "chroma": FULL_LAB,
     "flower": "lab only: `make molecule`",
     "jaeger": FULL_LAB,

@@ -239,7 +239,7 @@ def run_lanes(lanes: Sequence[Sequence[Part]], run: Run) -> None:
     """
 
     def follow_lane(number: int, parts: Sequence[Part]) -> None:
-        os.nice(NICER * min(number, 2))  # on Linux only this thread, and what it starts
+        os.nice(NICER * min(number, 3))  # on Linux only this thread, and what it starts
         for part in parts:
             run.wait_for(part.after)
             try:

@@ -16,7 +16,7 @@ from tests.tools.servers import built, servers
 PYTHON = sys.executable
 LAB = [PYTHON, "-m", "lab"]
 TOOL = [PYTHON, "-m", "tests.tools.e2e"]
-SMALL = {"SIZE": "small"}
+SMALL = {"SIZE": "small", "LAB_APPLICATIONS": "1"}
 AS_A_USER = {"LAB_STRATEGY": "linear"}  # Ansible's own strategy and default settings
 # Of the integration tests: these talk to the lab's servers, and the last one stops some of them.
 WITH_ITS_DATABASE = "tests/integration/test_postgresql_partition.py"
@@ -140,9 +140,10 @@ def faults() -> list[Step]:
 
 
 def applications() -> list[Step]:
+    inventory = "--inventory=.lab/small/inventory"
     named = {"application_faults": "applications under faults", "application_operations": "applications on day two"}
     return [
-        pytest(name, "-s", f"tests/e2e/{file}.py", environment=SMALL, needs=["converge"], show=True)
+        pytest(name, "-s", f"tests/e2e/{file}.py", inventory, environment=SMALL, needs=["converge"], show=True)
         for file, name in named.items()
     ]
 
@@ -283,12 +284,11 @@ def lanes(suites: Collection[str]) -> list[list[Part]]:
 
     Only one platform runs at a time: two on two cores cause timeouts, and are no faster.
     """
-    samples = {"LAB_APPLICATIONS": "1"} if "applications" in suites else {}
     variants, large = "variants" in suites, {"clusters", "failover"} & set(suites)
     return [
         [
             Part("lint", lint_quickly),
-            Part("e2e", lambda: with_environment(samples, platform_hosts())),
+            Part("e2e", platform_hosts),
             Part("e2e", platform_sound, after=["integration: modules against own servers", "runtime: tests and wheel"]),
             Part("e2e", platform_faults, after=[TALKED]),
             *([Part("e2e", manual)] if "manual" in suites else []),
@@ -304,14 +304,12 @@ def lanes(suites: Collection[str]) -> list[list[Part]]:
         [
             Part("quality", quality),
             Part("unit", unit),
-            Part("lint", lint_ansible),
-            Part("sanity", sanity),
             Part("integration", integration_alone, after=[HOSTS_ARE_UP]),
+            Part("integration", integration_database, after=[CONVERGED]),
+            Part("integration", integration_broker, after=[UNCHANGED]),
             *([Part("newest", newest, after=[REMOVED])] if variants else []),
         ],
         [Part("runtime", runtime_stage, after=[HOSTS_ARE_UP])],
-        [
-            Part("integration", integration_database, after=[CONVERGED]),
-            Part("integration", integration_broker, after=[UNCHANGED]),
-        ],
+        # These have no timeouts, so they can use only the CPU time that the other lanes leave.
+        [Part("lint", lint_ansible), Part("sanity", sanity)],
     ]
