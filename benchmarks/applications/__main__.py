@@ -7,7 +7,9 @@ from __future__ import annotations
 
 import dataclasses
 import http.client
+import itertools
 import json
+import os
 import re
 import shutil
 import ssl
@@ -19,12 +21,14 @@ from typing import Any
 
 import yaml
 
-from benchmarks.common.report import ROOT, keep, say, table
+from benchmarks.common.report import LOGS, ROOT, keep, paragraphs, say, table
 from lab import converge, installed, settings
 
 RESULTS = Path(__file__).resolve().parent
 LAB = dataclasses.replace(settings.load(ROOT), size="small")
 AGENTS_BY_FILE = (range(20), range(20, 45), range(45, 69))
+SWARM_TASK = "Create, update or remove the services"
+IDLE_SECONDS = 60  # one round of health checks
 SOURCE = ROOT / "tests/e2e/applications/agent"
 
 
@@ -60,18 +64,39 @@ def compose_files(directory: Path) -> list[str]:
     return [str(path) for path in paths]
 
 
+def cpu_seconds() -> float:
+    """Of the whole machine, so with the lab's hosts."""
+    user, nice, system, _idle, _waiting, *interrupts = map(int, Path("/proc/stat").read_text("ascii").split()[1:8])
+    return (user + nice + system + sum(interrupts)) / os.sysconf("SC_CLK_TCK")
+
+
+def idle_cores() -> float:
+    before = cpu_seconds()
+    time.sleep(IDLE_SECONDS)
+    return round((cpu_seconds() - before) / IDLE_SECONDS, 2)
+
+
 def deploy(directory: Path, application: dict[str, Any], playbook: str) -> list[int]:
-    """Seconds and changed tasks."""
+    """Seconds, seconds of the task that writes the services, CPU seconds, and changed tasks. The log has the time of each line."""
     given = yaml.safe_load((LAB.group_vars / "applications.yml").read_text(encoding="utf-8"))
     variables = directory / "variables.yml"
     variables.write_text(yaml.safe_dump({"applications": [*given["applications"], application]}), encoding="utf-8")
     command = [*converge.command(LAB, playbook), f"--extra-vars=@{variables}"]
-    began = time.monotonic()
-    result = subprocess.run(command, env=converge.environment(LAB), capture_output=True, text=True, check=False)
-    if result.returncode:
-        raise SystemExit(f"{playbook} failed:\n{result.stdout[-6000:]}{result.stderr[-2000:]}")
-    figures = [round(time.monotonic() - began), sum(map(int, re.findall(r" changed=(\d+)", result.stdout)))]
-    say(f"{playbook}: {figures[0]} s, {figures[1]} changed")
+    environment = {**converge.environment(LAB), "PYTHONUNBUFFERED": "1"}
+    began, cpu_before = time.monotonic(), cpu_seconds()
+    with subprocess.Popen(command, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as run:
+        lines = [(time.monotonic() - began, line) for line in run.stdout or ()]
+    seconds, cpu = time.monotonic() - began, cpu_seconds() - cpu_before
+    output = "".join(f"{moment:6.1f} {line}" for moment, line in lines)
+    LOGS.mkdir(parents=True, exist_ok=True)
+    with (LOGS / "applications.log").open("a", encoding="utf-8") as log:
+        log.write(output)
+    if run.returncode:
+        raise SystemExit(f"{playbook} failed:\n{output[-6000:]}")
+    headings = [(moment, line) for moment, line in lines if line.startswith(("TASK [", "PLAY "))]
+    in_swarm = sum(end - start for (start, line), (end, _next) in itertools.pairwise(headings) if SWARM_TASK in line)
+    figures = [round(seconds), round(in_swarm), round(cpu), sum(map(int, re.findall(r" changed=(\d+)", output)))]
+    say(f"{playbook}: {figures[0]} s, {figures[-1]} changed")
     return figures
 
 
@@ -87,24 +112,33 @@ def responds(name: str) -> bool:
     return (body.get("role"), body.get("backend", {}).get("role")) == (name, "backend")
 
 
+def page(results: dict[str, Any]) -> str:
+    rows = [[step, *row] for step, row in results["runs"].items()]
+    summary = f"{results['routed']} of 69 agents responded through the edge and reached the backend."
+    idle = "The idle lab used {} CPU cores without the agents, and {} with them.".format(*results["idle_cores"])
+    header = ["Step", "Time (s)", "Of that, in Swarm (s)", "CPU time of the machine (s)", "Changed tasks, all hosts"]
+    return paragraphs(table(header, rows), f"{summary} {idle}")
+
+
 def main() -> None:
     with tempfile.TemporaryDirectory() as scratch:
         directory = Path(scratch)
         variables = {"PYTHON_IMAGE": "registry.service.consul:5000/{{ lookup('sutazai.platform.agent_image') }}"}
         application = {"name": "acme", "compose_file": compose_files(directory), "variables": variables}
+        idle = [idle_cores()]
         runs: dict[str, Any] = {"Edge routes (`gateway`)": deploy(directory, application, "gateway.yml")}
         try:
             runs["First deployment (`applications`)"] = deploy(directory, application, "applications.yml")
             routed = sum(responds(f"agent-{number}") for numbers in AGENTS_BY_FILE for number in numbers)
             say(f"{routed} agents respond")
+            idle.append(idle_cores())
             runs["Second run"] = deploy(directory, application, "applications.yml")
         finally:
             runs["Removal"] = deploy(
                 directory, {"name": "acme", "state": "absent", "delete_data": True}, "applications.yml"
             )
-    rows = table(["Step", "Time (s)", "Changed tasks, all hosts"], [[step, *row] for step, row in runs.items()])
-    summary = f"{routed} of 69 agents responded through the edge and reached the backend."
-    keep(RESULTS, {**runs, "routed": routed}, f"{rows}\n\n{summary}")
+    results = {"runs": runs, "routed": routed, "idle_cores": idle}
+    keep(RESULTS, results, page(results))
 
 
 if __name__ == "__main__":
