@@ -3,7 +3,7 @@
 Gateways ask Fabio for /health on the port of its requests. That is a route like any other, to Fabio's own page, from a key in Consul that
 only this host's Fabio reads: while it isn't there, Fabio answers that there is no route, and goes on with the rest.
 
-fabio-turn up|down SETTINGS    SETTINGS is a file in JSON, written by Ansible; the token is in CONSUL_HTTP_TOKEN
+fabio-turn wait|up|down SETTINGS    SETTINGS is a file in JSON, written by Ansible; the token is in CONSUL_HTTP_TOKEN
 """
 
 import json
@@ -24,6 +24,29 @@ def change(settings: dict, method: str, content: bytes = b"") -> None:
     with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(asked, timeout=5) as answer:
         if answer.read().strip() != b"true":
             raise OSError(f"Consul rejected the change to the key {settings['key']}")
+
+
+def health_index(settings: dict, consistency: str) -> int:
+    url = f"{settings['consul_url']}/v1/health/state/any?{consistency}"
+    request = urllib.request.Request(url, headers={"X-Consul-Token": os.environ["CONSUL_HTTP_TOKEN"]})  # noqa: S310
+    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=10) as response:
+        return int(response.headers["X-Consul-Index"])
+
+
+def wait(settings: dict) -> None:
+    """A Consul server that has just started replays its log. Its stale reads then list old ports, which other containers may have now."""
+    until, current = time.monotonic() + settings["wait_seconds"], 0
+    while True:
+        try:
+            current = current or health_index(settings, "consistent")
+            if health_index(settings, "stale") >= current:
+                return
+            problem = "it has not caught up with the leader"
+        except OSError as error:
+            problem = str(error)
+        if time.monotonic() > until:
+            raise SystemExit(f"Consul is not ready after {settings['wait_seconds']} s: {problem}")
+        time.sleep(0.5)
 
 
 def up(settings: dict) -> None:
@@ -57,7 +80,7 @@ def main() -> None:
     turn, path = sys.argv[1:]
     with open(path, encoding="utf-8") as file:
         settings = json.load(file)
-    {"up": up, "down": down}[turn](settings)
+    {"wait": wait, "up": up, "down": down}[turn](settings)
 
 
 if __name__ == "__main__":
