@@ -49,7 +49,7 @@ GRAPH = {
 
 
 @pytest.fixture
-def node(platform):
+def manager(platform):
     return platform.nodes[HOST]
 
 
@@ -64,11 +64,11 @@ def set_application(application: dict) -> None:
     path.write_text(yaml.safe_dump({"applications": [*kept, application]}))
 
 
-def replicas(node, service: str) -> str:
-    return node.run(f"docker service ls --filter name={service} --format '{{{{.Replicas}}}}'").strip()
+def replicas(manager, service: str) -> str:
+    return manager.run(f"docker service ls --filter name={service} --format '{{{{.Replicas}}}}'").strip()
 
 
-def test_check_mode_reports_only_a_change_and_does_not_make_it(node):
+def test_check_mode_reports_only_a_change_and_does_not_make_it(manager):
     def changes(*arguments: str) -> int:
         result = ansible("applications.yml", "--check", "--diff", *arguments)
         assert result.returncode == 0, result.stdout[-3000:]
@@ -78,7 +78,7 @@ def test_check_mode_reports_only_a_change_and_does_not_make_it(node):
     play("applications.yml", "--tags=application_services")  # other tests leave another release
     assert changes() == 0
     assert changes("--tags=application_services", "-e", "lab_shop_release=preview") > 0
-    assert "preview" not in node.run("docker service inspect shop_api")
+    assert "preview" not in manager.run("docker service inspect shop_api")
 
 
 def test_one_command_prints_the_logs_of_a_service():
@@ -135,27 +135,27 @@ def graph():
     play("site.yml")
 
 
-def test_a_built_image_runs_the_neo4j_driver_before_and_after_a_crash_of_the_server(graph, node):
+def test_a_built_image_runs_the_neo4j_driver_before_and_after_a_crash_of_the_server(graph, manager):
     def works() -> bool:
         text = uuid.uuid4().hex
         return requests.edge.request("GET", f"/apps/graph/api/neo4j_client/{text}") == (200, json.dumps({"text": text}))
 
     with load() as requests:
         eventually(works, "the Neo4j driver", 60)
-    node.run("systemctl kill --signal=KILL neo4j")
+    manager.run("systemctl kill --signal=KILL neo4j")
     assert not works()
     eventually(works, "the Neo4j driver after the crash")
 
 
-def test_the_autoscaler_adds_a_replica_and_the_next_run_keeps_it(graph, node):
-    eventually(lambda: replicas(node, "graph_busy") == "2/2", "a second replica")
+def test_the_autoscaler_adds_a_replica_and_the_next_run_keeps_it(graph, manager):
+    eventually(lambda: replicas(manager, "graph_busy") == "2/2", "a second replica")
     play("applications.yml", "--tags=application_services")
-    assert replicas(node, "graph_busy") == "2/2"
+    assert replicas(manager, "graph_busy") == "2/2"
 
 
-def test_removal_leaves_no_service_or_network(graph, node):
+def test_removal_leaves_no_service_or_network(graph, manager):
     set_application({"name": "graph", "state": "absent", "delete_data": True})
     play("applications.yml")
-    assert replicas(node, "graph_") == ""
-    assert "graph_" not in node.run("docker network ls")
-    assert replicas(node, "shop_api") == "2/2"
+    assert replicas(manager, "graph_") == ""
+    assert "graph_" not in manager.run("docker network ls")
+    assert replicas(manager, "shop_api") == "2/2"
