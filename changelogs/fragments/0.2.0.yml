@@ -19,6 +19,7 @@ minor_changes:
     swarm_service - a boolean in ``environment`` becomes ``true`` or ``false``, and null is omitted.
     Such values in ``agent_environment`` cause one rolling update.
   - rabbitmq_objects - the new option ``on_node`` lets the module change a virtual host's default queue type on RabbitMQ 3.10.
+  - firewall - during a failover of the virtual IP address, clients wait for the new load balancer instead of being refused.
   - firewall - VRRP is open only if the platform has a virtual IP address.
   - registrar - containers can have a TCP check and their own check interval.
   - Agents and load balancers write an audit line for each request.
@@ -73,6 +74,7 @@ security_fixes:
     keys and the tracing and monitoring passwords if others can read the journals.
   - A tarball that was built from a checkout contained its inventories and their secrets. Inventories, vaults and keys are no longer included.
 bugfixes:
+  - fabio - after a reboot, Fabio no longer routes to old instances while the host's Consul server replays its log.
   - swarm - draining a node no longer leaves a surplus agent behind, which stopped ``site`` with "4 of 3 tasks are running".
   - agent - a client's mistake, such as a prompt that is too long, gets a 4xx status instead of 502. It is not retried and leaves no dead letter.
   - agent - history pages are limited by their uncompressed size.

@@ -28,7 +28,7 @@ def change(settings: dict, method: str, content: bytes = b"") -> None:
 
 def health_index(settings: dict, consistency: str) -> int:
     url = f"{settings['consul_url']}/v1/health/state/any?{consistency}"
-    request = urllib.request.Request(url, headers={"X-Consul-Token": os.environ["CONSUL_HTTP_TOKEN"]})  # noqa: S310
+    request = urllib.request.Request(url, headers={"X-Consul-Token": os.environ["CONSUL_HTTP_TOKEN"]})  # noqa: S310 - the local Consul agent
     with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=10) as response:
         return int(response.headers["X-Consul-Index"])
 

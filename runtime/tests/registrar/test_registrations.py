@@ -139,8 +139,8 @@ SHOP = labels(application="shop", service="app-shop-api", tags="urlprefix-/apps/
 
 
 def test_only_an_applications_instance_survives_two_failed_checks():
-    for given, failures in ((SHOP, 3), (labels(), None)):
-        (made,) = of(Labels=given)[0].values()
+    for container, failures in ((SHOP, 3), (labels(), None)):
+        (made,) = of(Labels=container)[0].values()
         assert [made["Check"].get(f"FailuresBefore{state}") for state in ("Warning", "Critical")] == [failures] * 2
 
 
