@@ -74,6 +74,7 @@ security_fixes:
     keys and the tracing and monitoring passwords if others can read the journals.
   - A tarball that was built from a checkout contained its inventories and their secrets. Inventories, vaults and keys are no longer included.
 bugfixes:
+  - envoy_gateway - the new service key ``chunked_requests`` keeps an overloaded Fabio from truncating a streamed response.
   - fabio - after a reboot, Fabio no longer routes to old instances while the host's Consul server replays its log.
   - swarm - draining a node no longer leaves a surplus agent behind, which stopped ``site`` with "4 of 3 tasks are running".
   - agent - a client's mistake, such as a prompt that is too long, gets a 4xx status instead of 502. It is not retried and leaves no dead letter.

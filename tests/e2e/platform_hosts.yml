@@ -47,6 +47,7 @@ all:
               tls: {server_name: fabio.service.consul}
               upstreams: [{name: fabio}]
               idle_timeout_seconds: 300
+              chunked_requests: true
               retries: 8
               active_check: {path: /health, interval_seconds: 2, timeout_seconds: 1, unhealthy_after: 2}
           routes:

@@ -36,6 +36,7 @@ class Backend:
         #: If set, the status of /health, whatever `status` is.
         self.health_status = 0
         self.asked: list[str] = []
+        self.bodies: list[bytes] = []
         self.answers = threading.Event()
         self.answers.set()
         backend = self
@@ -60,13 +61,21 @@ class Backend:
                     "x_sutazai_identity",
                     "x_consumer_custom_id",
                     "connection",
+                    "content-length",
                 )
                 seen = {"name": backend.name, "path": self.path, **{name: self.headers.get(name) for name in names}}
                 status = backend.health_status if backend.health_status and self.path == "/health" else backend.status
                 self.answer(status if healthy else 503, json.dumps(seen).encode())
 
             def do_POST(self) -> None:
-                self.rfile.read(int(self.headers.get("content-length") or 0))
+                body = self.rfile.read(int(self.headers.get("content-length") or 0))
+                while self.headers.get("transfer-encoding") == "chunked":
+                    chunk = self.rfile.read(int(self.rfile.readline(), 16))
+                    self.rfile.readline()
+                    if not chunk:
+                        break
+                    body += chunk
+                backend.bodies.append(body)
                 self.do_GET()
 
             def answer(self, status: int, body: bytes) -> None:
@@ -176,11 +185,11 @@ class Gateway:
         with urllib.request.urlopen(told, timeout=60) as answer:
             assert answer.status == 200
 
-    def request(self, method: str, path: str, **headers: str) -> tuple[int, dict, dict]:
+    def request(self, method: str, path: str, body: bytes | None = None, **headers: str) -> tuple[int, dict, dict]:
         """Status, headers, and the JSON of the answer if it is the backend's."""
         connection = http.client.HTTPConnection("127.0.0.1", self.settings.port, timeout=60)
         try:
-            connection.request(method, path, headers={name.replace("_", "-"): value for name, value in headers.items()})
+            connection.request(method, path, body, {name.replace("_", "-"): value for name, value in headers.items()})
             answer = connection.getresponse()
             body = answer.read()
             seen = json.loads(body) if body.startswith(b"{") else {}

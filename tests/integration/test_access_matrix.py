@@ -171,7 +171,7 @@ def routing_table(fabio_port: int) -> dict:
     return {
         "consumers": list(consumers.values()),
         "upstreams": [{"name": "fabio", "hosts": [{"address": HOST, "port": fabio_port}]}],
-        "services": [{"name": "agents", "upstreams": [{"name": "fabio"}]}],
+        "services": [{"name": "agents", "upstreams": [{"name": "fabio"}], "chunked_requests": True}],
         "routes": [
             *({"name": name, "service": "agents", "path": path} for name, path in routes.items()),
             {"name": "prefixed", "service": "agents", "path": "/api", "strip_path": True},

@@ -170,6 +170,17 @@ def test_weights_move_from_one_version_to_the_other_without_a_failed_request(gat
     }
 
 
+@pytest.mark.parametrize(("setting", "length"), [({}, "5"), ({"chunked_requests": True}, None)])
+def test_only_chunked_requests_removes_the_content_length(gateway, backends, setting, length):
+    (backend,) = backends("one")
+    wanted = table(pool=[backend])
+    wanted["services"][0].update(setting)
+    gateway.apply(wanted)
+    gateway.start()
+    status, _headers, seen = gateway.request("POST", "/v1/x", b"Hello")
+    assert (status, seen["content-length"], backend.bodies) == (200, length, [b"Hello"])
+
+
 def test_hosts_come_and_go_without_a_failed_request(gateway, backends):
     one, two, three = backends("one", "two", "three")
     gateway.apply(table(pool=[one, two]))

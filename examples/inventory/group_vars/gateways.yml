@@ -19,6 +19,7 @@ gateway_routes:
       tls: {server_name: fabio.service.consul}
       upstreams: [{name: fabio}]
       idle_timeout_seconds: 300
+      chunked_requests: true # otherwise an overloaded Fabio can cut off a response
       retries: 8 # enough for the few seconds in which Fabio still routes to the agents of a failed host
       active_check: {path: /health, interval_seconds: 2, timeout_seconds: 1, unhealthy_after: 2}
   routes:

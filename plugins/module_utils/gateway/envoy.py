@@ -570,7 +570,9 @@ def route_entry(route: Route, service: Service, consumers: tuple[Consumer, ...] 
     if route.strip_path and route.path != "/":
         stripped = f"^{re.escape(route.path)}" + ("$" if route.exact else "/*")
         action["regex_rewrite"] = {"pattern": {"regex": stripped}, "substitution": "/"}
-    entry = {"name": route.name, "match": match, "route": action}
+    entry: dict[str, Any] = {"name": route.name, "match": match, "route": action}
+    if service.chunked_requests:
+        entry["request_headers_to_remove"] = ["content-length"]
     if consumers:
         keys = callers(route, consumers) if route.needs_key else {"@type": FILTER_OF_ROUTE, "disabled": True}
         entry["typed_per_filter_config"] = {KEY_FILTER: keys}

@@ -91,6 +91,7 @@ class Service:
     tls: Tls | None = None
     active_check: ActiveCheck | None = None
     passive_check: PassiveCheck | None = None
+    chunked_requests: bool = False
 
 
 @dataclass(frozen=True)

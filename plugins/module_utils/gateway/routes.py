@@ -272,6 +272,7 @@ KEYS: dict[str, tuple[str, ...]] = {
         "tls",
         "active_check",
         "passive_check",
+        "chunked_requests",
     ),
     "upstream of a service": ("name", "weight"),
     "tls": ("server_name", "verify"),
@@ -345,6 +346,7 @@ class Reader:
                 self.tls(entry, where, protocol),
                 active,
                 self.passive_check(entry, where),
+                self.boolean(entry, "chunked_requests", where, False),
             )
             if name
             else None
