@@ -22,7 +22,8 @@ LOGS = CHECKOUT / ".cache" / "test-logs"
 TAIL_LINES = 80
 LAST_LINES = 25
 END_SECONDS = 60  # what an interrupted step may take to tidy up
-NICER = 5  # a third of the processor's time, if both want all of it
+#: The niceness of each lane. The lab waits for the second and the third lane, and nothing waits for the fourth.
+NICENESS = (0, 5, 5, 19)
 
 
 @dataclass(frozen=True)
@@ -239,7 +240,7 @@ def run_lanes(lanes: Sequence[Sequence[Part]], run: Run) -> None:
     """
 
     def follow_lane(number: int, parts: Sequence[Part]) -> None:
-        os.nice(NICER * min(number, 3))  # on Linux only this thread, and what it starts
+        os.nice(NICENESS[number])  # on Linux only this thread, and what it starts
         for part in parts:
             run.wait_for(part.after)
             try:

@@ -17,6 +17,7 @@ PYTHON = sys.executable
 LAB = [PYTHON, "-m", "lab"]
 TOOL = [PYTHON, "-m", "tests.tools.e2e"]
 SMALL = {"SIZE": "small", "LAB_APPLICATIONS": "1"}
+SMALL_INVENTORY = "--inventory=.lab/small/inventory"
 AS_A_USER = {"LAB_STRATEGY": "linear"}  # Ansible's own strategy and default settings
 # Of the integration tests: these talk to the lab's servers, and the last one stops some of them.
 WITH_ITS_DATABASE = "tests/integration/test_postgresql_partition.py"
@@ -108,7 +109,7 @@ def platform_hosts() -> list[Step]:
 
 def platform_sound() -> list[Step]:
     """Installs the three-host platform as `make lab` does, and stops no host."""
-    tests = ("tests/e2e", "--inventory=.lab/small/inventory", *extra())
+    tests = ("tests/e2e", SMALL_INVENTORY, *extra())
     steps = [
         Step("converge", [*LAB, "up"], needs=["new hosts"], show=True),
         Step("the printed curl command works", [*TOOL, "curl"], needs=["converge"]),
@@ -121,7 +122,7 @@ def platform_sound() -> list[Step]:
 
 
 def under_load(name: str, selection: str) -> Step:
-    arguments = ("-s", "tests/e2e/under_load.py", "--inventory=.lab/small/inventory", "-k", selection)
+    arguments = ("-s", "tests/e2e/under_load.py", SMALL_INVENTORY, "-k", selection)
     return pytest(name, *arguments, environment=SMALL, needs=["converge"], show=True)
 
 
@@ -140,10 +141,9 @@ def faults() -> list[Step]:
 
 
 def applications() -> list[Step]:
-    inventory = "--inventory=.lab/small/inventory"
     named = {"application_faults": "applications under faults", "application_operations": "applications on day two"}
     return [
-        pytest(name, "-s", f"tests/e2e/{file}.py", inventory, environment=SMALL, needs=["converge"], show=True)
+        pytest(name, "-s", f"tests/e2e/{file}.py", SMALL_INVENTORY, environment=SMALL, needs=["converge"], show=True)
         for file, name in named.items()
     ]
 
