@@ -20,6 +20,7 @@ from pathlib import Path
 
 import yaml
 
+from benchmarks.common.processes import machine_seconds
 from benchmarks.common.report import LOGS, ROOT, keep, paragraphs, say, table
 from benchmarks.common.request_path import CLIENT, HOSTS_FILE, Lab
 
@@ -144,12 +145,12 @@ def throughput(lab: Lab, replicas: int) -> dict[str, float]:
     lab.run(CLIENT, f"grep -q {name} /etc/hosts || echo '{entry}' >> /etc/hosts")
     body = base64.b64encode(json.dumps({"tenant_id": 42, "agent_id": "agent-1", "prompt": "Why?"}).encode())
     target = {"method": "POST", "url": f"https://{name}:9999{PATH}/v1/tasks", "body": body.decode()}
-    before = processor_seconds()
+    before = machine_seconds()
     # So many clients, each asking again as soon as it has an answer.
     clients = str(replicas * CLIENTS_EACH)
     load = ("-rate=0", f"-workers={clients}", f"-max-workers={clients}", f"-duration={SECONDS}s")
     said = lab.vegeta(json.dumps(target), *load)
-    busy, idle = (after - earlier for after, earlier in zip(processor_seconds(), before, strict=True))
+    busy, idle = (after - earlier for after, earlier in zip(machine_seconds(), before, strict=True))
     answered = said["status_codes"].get("200", 0)
     return {
         "replicas": replicas,
@@ -157,13 +158,6 @@ def throughput(lab: Lab, replicas: int) -> dict[str, float]:
         "not_answered": said["requests"] - answered,
         "processors_busy": round(busy / (busy + idle), 2),
     }
-
-
-def processor_seconds() -> tuple[float, float]:
-    """Of the whole machine, busy and idle."""
-    values = [int(part) for part in Path("/proc/stat").read_text(encoding="ascii").splitlines()[0].split()[1:9]]
-    idle = values[3] + values[4]
-    return float(sum(values) - idle), float(idle)
 
 
 def scaling(lab: Lab, rounds: int) -> list[dict[str, float]]:

@@ -9,7 +9,6 @@ import dataclasses
 import http.client
 import itertools
 import json
-import os
 import re
 import shutil
 import ssl
@@ -21,6 +20,7 @@ from typing import Any
 
 import yaml
 
+from benchmarks.common.processes import machine_seconds
 from benchmarks.common.report import LOGS, ROOT, keep, paragraphs, say, table
 from lab import converge, installed, settings
 
@@ -64,16 +64,10 @@ def compose_files(directory: Path) -> list[str]:
     return [str(path) for path in paths]
 
 
-def cpu_seconds() -> float:
-    """Of the whole machine, so with the lab's hosts."""
-    user, nice, system, _idle, _waiting, *interrupts = map(int, Path("/proc/stat").read_text("ascii").split()[1:8])
-    return (user + nice + system + sum(interrupts)) / os.sysconf("SC_CLK_TCK")
-
-
 def idle_cores() -> float:
-    before = cpu_seconds()
+    before = machine_seconds()[0]
     time.sleep(IDLE_SECONDS)
-    return round((cpu_seconds() - before) / IDLE_SECONDS, 2)
+    return round((machine_seconds()[0] - before) / IDLE_SECONDS, 2)
 
 
 def deploy(directory: Path, application: dict[str, Any], playbook: str) -> list[int]:
@@ -83,10 +77,10 @@ def deploy(directory: Path, application: dict[str, Any], playbook: str) -> list[
     variables.write_text(yaml.safe_dump({"applications": [*given["applications"], application]}), encoding="utf-8")
     command = [*converge.command(LAB, playbook), f"--extra-vars=@{variables}"]
     environment = {**converge.environment(LAB), "PYTHONUNBUFFERED": "1"}
-    began, cpu_before = time.monotonic(), cpu_seconds()
+    began, cpu_before = time.monotonic(), machine_seconds()[0]
     with subprocess.Popen(command, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as run:
         lines = [(time.monotonic() - began, line) for line in run.stdout or ()]
-    seconds, cpu = time.monotonic() - began, cpu_seconds() - cpu_before
+    seconds, cpu = time.monotonic() - began, machine_seconds()[0] - cpu_before
     output = "".join(f"{moment:6.1f} {line}" for moment, line in lines)
     LOGS.mkdir(parents=True, exist_ok=True)
     with (LOGS / "applications.log").open("a", encoding="utf-8") as log:

@@ -34,6 +34,13 @@ def processes() -> Iterator[Process]:
             yield Process(int(entry.name), int(fields[3]), command, (entry / "cgroup").read_text(), seconds)
 
 
+def machine_seconds() -> tuple[float, float]:
+    """The busy and the idle CPU time of the whole machine, which includes the lab's hosts."""
+    ticks = [int(part) for part in Path("/proc/stat").read_text(encoding="ascii").split()[1:9]]
+    idle = ticks[3] + ticks[4]
+    return (sum(ticks) - idle) / TICKS, idle / TICKS
+
+
 @contextlib.contextmanager
 def spending(layer_of: Callable[[Process], str | None]) -> Iterator[dict[str, float]]:
     """Afterwards it has the seconds that each layer took meanwhile."""

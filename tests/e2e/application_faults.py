@@ -13,6 +13,7 @@ import pytest
 
 from lab import installed
 from tests.e2e.ledger import RETRY_AFTER_SECONDS, Edge, eventually
+from tests.e2e.test_applications import containers
 from tests.e2e.under_load import clients, docker, leads, play, wait_until_healthy
 
 API = "/apps/shop/api/"
@@ -77,9 +78,7 @@ def test_a_rolling_update_fails_no_request():
 @pytest.mark.parametrize("host", installed.HOSTS["small"])
 def test_a_killed_host_fails_no_request_and_the_stores_resume(host, platform):
     text, resumed = uuid.uuid4().hex, {}
-    replicas = (
-        platform.nodes[host].run("docker ps --quiet --filter label=com.docker.swarm.service.name=shop_api").split()
-    )
+    replicas = [node for node, _container in containers(platform, "shop_api") if node is platform.nodes[host]]
     print(f"\n{time.strftime('%T')} {host} has {len(replicas)} replicas and leads {leads(platform.nodes[host])}")
     with load() as requests:
 

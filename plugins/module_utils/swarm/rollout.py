@@ -70,6 +70,8 @@ class Rollout:
 
     def _advance(self, name: str, present: Json | None, tasks: dict[str, list[Json]]) -> str:
         """Returns the service's new state."""
+        if self._states.get(name) == "queued" and self._starting() >= self.parallel:
+            return "queued"
         service = self.services[name]
         change = None if service.changed else service.compare(present)
         if change and change.needed and name not in self._started:

@@ -13,54 +13,62 @@ import sys
 import time
 import urllib.error
 import urllib.request
+from collections.abc import Callable
+from http.client import HTTPResponse
+
+
+def consul(settings: dict, path: str, method: str = "GET", content: bytes = b"") -> HTTPResponse:
+    """Sends a request to the Consul agent on this host, never through a proxy."""
+    headers = {"X-Consul-Token": os.environ["CONSUL_HTTP_TOKEN"]}
+    url = f"{settings['consul_url']}/v1/{path}"
+    request = urllib.request.Request(url, data=content or None, headers=headers, method=method)  # noqa: S310 - the role sets the URL
+    return urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=5)
 
 
 def change(settings: dict, method: str, content: bytes = b"") -> None:
-    headers = {"X-Consul-Token": os.environ["CONSUL_HTTP_TOKEN"]}
-    url = f"{settings['consul_url']}/v1/kv/{settings['key']}"
-    # The settings are the role's own: the agent of this host, by http.
-    asked = urllib.request.Request(url, data=content or None, headers=headers, method=method)  # noqa: S310
-    # Consul's agent on this host, never through a proxy.
-    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(asked, timeout=5) as answer:
-        if answer.read().strip() != b"true":
+    with consul(settings, f"kv/{settings['key']}", method, content) as response:
+        if response.read().strip() != b"true":
             raise OSError(f"Consul rejected the change to the key {settings['key']}")
 
 
+def retried(settings: dict, name: str, attempt: Callable[[], None]) -> None:
+    until = time.monotonic() + settings["wait_seconds"]
+    while True:
+        try:
+            attempt()
+            return
+        except OSError as error:
+            if time.monotonic() > until:
+                raise SystemExit(f"{name} is not ready after {settings['wait_seconds']} s: {error}") from error
+        time.sleep(0.2)
+
+
 def health_index(settings: dict, consistency: str) -> int:
-    url = f"{settings['consul_url']}/v1/health/state/any?{consistency}"
-    request = urllib.request.Request(url, headers={"X-Consul-Token": os.environ["CONSUL_HTTP_TOKEN"]})  # noqa: S310 - the local Consul agent
-    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=10) as response:
+    with consul(settings, f"health/state/any?{consistency}") as response:
         return int(response.headers["X-Consul-Index"])
 
 
 def wait(settings: dict) -> None:
     """A Consul server that has just started replays its log. Its stale reads then list old ports, which other containers may have now."""
-    until, current = time.monotonic() + settings["wait_seconds"], 0
-    while True:
-        try:
-            current = current or health_index(settings, "consistent")
-            if health_index(settings, "stale") >= current:
-                return
-            problem = "it has not caught up with the leader"
-        except OSError as error:
-            problem = str(error)
-        if time.monotonic() > until:
-            raise SystemExit(f"Consul is not ready after {settings['wait_seconds']} s: {problem}")
-        time.sleep(0.5)
+    current = 0
+
+    def compare() -> None:
+        nonlocal current
+        current = current or health_index(settings, "consistent")
+        if health_index(settings, "stale") < current:
+            raise OSError("it has not caught up with the leader")
+
+    retried(settings, "Consul", compare)
 
 
 def up(settings: dict) -> None:
     """Fabio listens when it has its first routes."""
-    until = time.monotonic() + settings["wait_seconds"]
-    while True:
-        try:
-            socket.create_connection((settings["address"], settings["port"]), timeout=2).close()
-            change(settings, "PUT", settings["route"].encode())
-            return
-        except OSError as error:
-            if time.monotonic() > until:
-                raise SystemExit(f"Fabio is not ready after {settings['wait_seconds']} s: {error}") from error
-        time.sleep(0.2)
+
+    def announce() -> None:
+        socket.create_connection((settings["address"], settings["port"]), timeout=2).close()
+        change(settings, "PUT", settings["route"].encode())
+
+    retried(settings, "Fabio", announce)
 
 
 def down(settings: dict) -> None:
