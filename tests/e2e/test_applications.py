@@ -77,17 +77,21 @@ def test_prometheus_knows_the_replicas_of_services_without_a_route(platform):
     eventually(lambda: running() == wanted, "the replicas of all services")
 
 
-def test_an_application_reaches_only_its_own_stores(platform, member):
-    shop = []
-    for node, container in containers(platform, "shop_api"):
+@pytest.mark.parametrize(
+    ("source", "other", "own_ports"),
+    [("blog_api", "shop_api", (5432, 5672, 6379)), ("shop_planner", "blog_api", STORE_PORTS)],
+)
+def test_an_application_reaches_only_its_own_stores(platform, member, source, other, own_ports):
+    foreign = []
+    for node, container in containers(platform, other):
         for network in json.loads(node.run(f"docker inspect {container}"))[0]["NetworkSettings"]["Networks"].values():
-            shop += [(network["IPAddress"], 8080)]
-            shop += [(network["Gateway"], port) for port in STORE_PORTS if network["Gateway"]]
-    assert len(shop) > 2 * len(STORE_PORTS)
-    ((node, container),) = containers(platform, "blog_api")
+            foreign += [(network["IPAddress"], 8080)]
+            foreign += [(network["Gateway"], port) for port in STORE_PORTS if network["Gateway"]]
+    assert len(foreign) > len(STORE_PORTS)
+    ((node, container),) = containers(platform, source)
     own = node.run(f"docker exec {container} getent hosts redis").split()[0]
     ports = {*STORE_PORTS, *(port for _, port in targets(platform))} - {53}
-    wanted = [*shop, *targets(platform), *((own, port) for port in ports)]
+    wanted = [*foreign, *targets(platform), *((own, port) for port in ports)]
     probe = f"docker exec --interactive {container} python -IS -c {shlex.quote(PROBE)}"
     found = json.loads(node.run(probe, stdin=json.dumps(wanted)))
-    assert {(address, port) for address, port, _ in found} == {(own, 5432), (own, 5672), (own, 6379)}
+    assert {(address, port) for address, port, _ in found} == {(own, port) for port in own_ports}

@@ -591,7 +591,8 @@ def gateway_table(inventory: Inventory) -> list[Problem]:
             except WrongTable as wrong:
                 examined[key] = [(found.what, found.where, found.remedy) for found in wrong.problems]
         for what, where, remedy in examined[key]:
-            place = f"{where} ({host.origins['gateway_routes']})" if "gateway_routes" in host.origins else where
+            origin = host.origins.get("applications" if where.startswith("applications") else "gateway_routes")
+            place = f"{where} ({origin})" if origin else where
             problems.append(Problem(what, f"variable {place}", remedy, (host.name,)))
     return problems
 

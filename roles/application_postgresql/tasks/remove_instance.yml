@@ -6,7 +6,8 @@
     enabled: false
   loop: [socket, service]
 
-- name: Delete the configuration of the unused PgBouncer
+- name: Delete the configuration and the socket of the unused PgBouncer
   sutazai.platform.files:
     files:
       - {path: "{{ __application_postgresql_directory }}/{{ __application_postgresql_gateway }}", state: absent}
+      - {path: "{{ __application_postgresql_socket_directory }}/{{ __application_postgresql_gateway }}", state: absent}

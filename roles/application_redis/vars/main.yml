@@ -78,5 +78,8 @@ __application_redis_unwanted: >-
          or path | dirname == __application_redis_lib and path | basename in __application_redis_plan.deleted -%}
   {%- set _ = files.append({'path': path, 'state': 'absent'}) -%}
   {%- endif -%}
+  {%- if path | dirname == __application_redis_etc -%}
+  {%- set _ = files.append({'path': '/run/application-redis-check/' ~ path | basename, 'state': 'absent'}) -%}
+  {%- endif -%}
   {%- endfor -%}
   {{ files }}

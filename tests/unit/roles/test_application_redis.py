@@ -80,7 +80,8 @@ def test_malformed_settings_are_rejected(settings):
 def test_data_is_deleted_only_for_an_absent_application_with_delete_data(state, delete_data, deleted):
     paths = ("/etc/application-redis/shop", "/var/lib/application-redis/shop")
     removing = role([shop(state=state, delete_data=delete_data, stores={})], found=paths)
-    assert tuple(by_path(removing.value("__application_redis_unwanted"))) == (paths if deleted else paths[:1])
+    unwanted = set(by_path(removing.value("__application_redis_unwanted")))
+    assert unwanted == {"/run/application-redis-check/shop", *(paths if deleted else paths[:1])}
 
 
 def test_two_members_and_a_changed_slot_are_rejected():

@@ -6,7 +6,7 @@ import pytest
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight import applications
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight.model import Host, Inventory
 
-from tests.unit.plugins.module_utils.preflight.test_preflight_messages import run, sound, swarm
+from tests.unit.plugins.module_utils.preflight.test_preflight_messages import ROUTES, gateways, run, sound, swarm
 
 ABSENT = [{"name": "shop", "state": "absent"}]
 
@@ -72,3 +72,11 @@ def test_a_model_must_be_one_of_the_platforms(model, count):
     )
     inventory.applications = [{"name": "shop", "state": "present", "settings": {"models": {"llm": model}}}]
     assert len(applications.models(inventory)) == count
+
+
+def test_an_invalid_route_of_an_application_does_not_blame_the_gateways_file(tmp_path):
+    files = sound()
+    gateways(gateway_routes=ROUTES)(files)
+    files.variables["applications"] = [{"name": "shop", "routes": {"api": {"check_interval_seconds": "5s"}}}]
+    problems, _warnings = run(files, tmp_path)
+    assert [each.where for each in problems if each.what == "A route is invalid."] == ["variable applications[shop]"]
