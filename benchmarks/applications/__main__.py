@@ -1,6 +1,6 @@
 """Measure the deployment of 69 agents and a backend from Compose files.
 
-Needs the three-host lab with its sample applications (`make lab LAB_APPLICATIONS=1`). The run removes its application at the end.
+Needs a new three-host lab without applications (`make lab`). The run removes its application at the end.
 """
 
 from __future__ import annotations
@@ -70,11 +70,10 @@ def idle_cores() -> float:
     return round((machine_seconds()[0] - before) / IDLE_SECONDS, 2)
 
 
-def deploy(directory: Path, application: dict[str, Any], playbook: str) -> list[int]:
+def deploy(directory: Path, application: dict[str, Any] | None, playbook: str) -> list[int]:
     """Seconds, seconds of the task that writes the services, CPU seconds, and changed tasks. The log has the time of each line."""
-    given = yaml.safe_load((LAB.group_vars / "applications.yml").read_text(encoding="utf-8"))
     variables = directory / "variables.yml"
-    variables.write_text(yaml.safe_dump({"applications": [*given["applications"], application]}), encoding="utf-8")
+    variables.write_text(yaml.safe_dump({"applications": [application] if application else []}), encoding="utf-8")
     command = [*converge.command(LAB, playbook), f"--extra-vars=@{variables}"]
     environment = {**converge.environment(LAB), "PYTHONUNBUFFERED": "1"}
     began, cpu_before = time.monotonic(), machine_seconds()[0]
@@ -115,22 +114,24 @@ def page(results: dict[str, Any]) -> str:
 
 
 def main() -> None:
+    if (LAB.group_vars / "applications.yml").exists():
+        raise SystemExit("This lab has applications. Run `make lab-down lab` first.")
     with tempfile.TemporaryDirectory() as scratch:
         directory = Path(scratch)
         variables = {"PYTHON_IMAGE": "registry.service.consul:5000/{{ lookup('sutazai.platform.agent_image') }}"}
         application = {"name": "acme", "compose_file": compose_files(directory), "variables": variables}
         idle = [idle_cores()]
-        runs: dict[str, Any] = {"Edge routes (`gateway`)": deploy(directory, application, "gateway.yml")}
+        runs = {"`site` without changes, before the agents": deploy(directory, None, "site.yml")}
         try:
-            runs["First deployment (`applications`)"] = deploy(directory, application, "applications.yml")
+            runs["First deployment with `site`"] = deploy(directory, application, "site.yml")
             routed = sum(responds(f"agent-{number}") for numbers in AGENTS_BY_FILE for number in numbers)
             say(f"{routed} agents respond")
             idle.append(idle_cores())
-            runs["Second run"] = deploy(directory, application, "applications.yml")
+            runs["Second run with `applications`"] = deploy(directory, application, "applications.yml")
+            runs["Second run with `site`"] = deploy(directory, application, "site.yml")
         finally:
-            runs["Removal"] = deploy(
-                directory, {"name": "acme", "state": "absent", "delete_data": True}, "applications.yml"
-            )
+            absent = {"name": "acme", "state": "absent", "delete_data": True}
+            runs["Removal with `applications`"] = deploy(directory, absent, "applications.yml")
     results = {"runs": runs, "routed": routed, "idle_cores": idle}
     keep(RESULTS, results, page(results))
 
