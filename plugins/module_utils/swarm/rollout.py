@@ -43,6 +43,7 @@ class Rollout:
         self._states: dict[str, str] = {}
         self._problems: dict[str, str] = {}
         self._started: dict[str, float] = {}
+        self._healthy: set[str] = set()  # these only wait for STABLE_SECONDS, and take no slot
         self._deadlines: dict[tuple[str, int], float] = {}
         self._first_seen: dict[str, float] = {}
 
@@ -95,7 +96,8 @@ class Rollout:
 
     def _starting(self) -> int:
         recent = time.monotonic() - SLOT_SECONDS
-        return sum(self._states[name] == "waiting" and since > recent for name, since in self._started.items())
+        waiting = (name for name, since in self._started.items() if self._states[name] == "waiting" and since > recent)
+        return sum(self.services[name].name not in self._healthy for name in waiting)
 
     def _forget_failures(self) -> None:
         """Services may have failed only because they need the one that has just become ready."""
@@ -121,6 +123,8 @@ class Rollout:
         state = service.check(present, own)
         if state == "done" and not self._stable(own, min(STABLE_SECONDS, service.given["update"]["monitor_seconds"])):
             state = "waiting"
+            if service.given["healthcheck"]["test"][:1] not in ([], ["NONE"]):
+                self._healthy.add(service.name)
         if state == "failed":
             raise ServiceError(service.problem(self.seconds))
         if state != "done" and time.monotonic() >= deadline:

@@ -450,12 +450,19 @@ def test_a_reboot_does_not_wait_for_a_task_that_no_other_node_may_run(swarm, rea
     assert bool(removal.unsettled([], swarm.tasks, services, {"shop_api"}, returning=returning)) == waits
 
 
-@pytest.mark.parametrize(("image", "pause"), [("good", rollout.STABLE_SECONDS), ("flapping", 30)])
-def test_a_limited_number_of_services_start_together(swarm, monkeypatch, image, pause):
+@pytest.mark.parametrize(
+    ("options", "pause"),
+    [
+        ({"image": "good"}, rollout.STABLE_SECONDS),
+        ({"image": "good", "healthcheck": {"test": ["CMD", "true"]}}, 1),
+        ({"image": "flapping"}, 30),
+    ],
+)
+def test_a_limited_number_of_services_start_together(swarm, monkeypatch, options, pause):
     """The times are those of the simulated clock."""
     starts, store = [], swarm.store
     monkeypatch.setattr(swarm, "store", lambda spec: (starts.append(swarm.now - 1000), store(spec)))
-    services = [service(f"s{number}", image=image) for number in range(12)] + [service("last")]
+    services = [service(f"s{number}", **options) for number in range(12)] + [service("last")]
     with suppress(ServiceError):
         swarm.deploy(*services)
     assert starts == [0] * 12 + [pause]
