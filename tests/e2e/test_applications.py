@@ -14,6 +14,15 @@ from tests.e2e.test_prometheus import query
 
 pytestmark = pytest.mark.hosts("application_redis")
 STORE_PORTS = (5432, 5672, 6379, 11434)
+PING = """
+import socket
+with socket.create_connection(("redis", 6379), 45) as connection:
+    connection.sendall(b"PING\\r\\n")
+    try:
+        print(connection.recv(100))
+    except (ConnectionResetError, TimeoutError) as error:
+        print(type(error).__name__)
+"""
 
 
 @pytest.fixture
@@ -75,6 +84,26 @@ def test_prometheus_knows_the_replicas_of_services_without_a_route(platform):
 
     wanted = {"shop_api": "2", "shop_worker": "1", "shop_planner": "1", "blog_api": "1"}
     eventually(lambda: running() == wanted, "the replicas of all services")
+
+
+@pytest.mark.disruptive
+@pytest.mark.usefixtures("member")
+def test_a_client_that_connects_while_the_redis_master_fails_does_not_hang(platform):
+    def ping() -> str:
+        return node.run(f"docker exec {container} python -IS -c {shlex.quote(PING)}").strip()
+
+    ((node, container),) = containers(platform, "blog_api")
+    role = (
+        "REDISCLI_AUTH=$(cat /etc/application-redis/blog/admin-password) "
+        "redis-cli -s /run/application-redis/blog/redis.sock --user admin role"
+    )
+    (master,) = [each for each in platform.group("application_redis") if each.run(role).startswith("master")]
+    master.run("systemctl kill --signal=STOP application-redis@blog")
+    try:
+        assert ping() != "TimeoutError"
+    finally:
+        master.run("systemctl kill --signal=CONT application-redis@blog")
+    eventually(lambda: "PONG" in ping(), "the new master")
 
 
 @pytest.mark.parametrize(

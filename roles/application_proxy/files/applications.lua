@@ -65,6 +65,22 @@ core.register_action("redis_hide_login", {"tcp-res"}, function(txn)
     return act.CONTINUE
 end)
 
+-- With shutdown-sessions, HAProxy 3.0 never closes the client's side of a session that is still connecting, unless its requests pass a data filter.
+local Closing = {id = "close with the server", flags = 0}
+Closing.__index = Closing
+
+function Closing:new()
+    return setmetatable({}, Closing)
+end
+
+function Closing:start_analyze(_, channel)
+    if not channel:is_resp() then
+        filter.register_data_filter(self, channel)
+    end
+end
+
+core.register_filter("close_with_server", Closing, function(class) return class end)
+
 -- RabbitMQ: rewrites Connection.StartOk and Connection.Open of AMQP 0-9-1, and then detaches from the connection.
 
 local PROTOCOL_HEADER = "AMQP\0\0\9\1"
