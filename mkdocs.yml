@@ -60,6 +60,7 @@ nav:
       - agents.md
       - workers.md
       - models.md
+      - frameworks.md
       - memory.md
       - history.md
       - postgresql.md

@@ -14,6 +14,9 @@ major_changes:
   - POST ``/v1/erasures`` removes the texts of a tenant, an agent or a task from Redis, the history, the agents' memory and the dead letters.
   - The variable ``applications`` runs the services of Compose files in the Swarm, with the platform's stores under their usual names.
 minor_changes:
+  - agent - the OpenAI-compatible API has tools, structured output, reasoning, images, several models, ``/v1/responses`` and ``/v1/completions``.
+  - celery - the backend ``openai`` uses llama-server, vLLM or a hosted API. Chats without a limit end after ``celery_inference_max_tokens``.
+  - haproxy - ``haproxy_cors_origins`` lets web pages call the API.
   - swarm_service - new options for networks, mounts, jobs, the working directory, capabilities and generic resources.
   - >-
     swarm_service - a boolean in ``environment`` becomes ``true`` or ``false``, and null is omitted.
@@ -74,6 +77,11 @@ security_fixes:
     keys and the tracing and monitoring passwords if others can read the journals.
   - A tarball that was built from a checkout contained its inventories and their secrets. Inventories, vaults and keys are no longer included.
 bugfixes:
+  - ollama - a model can have a ``template``, and verification fails if a chat model's prompt lacks the system message, which was dropped silently.
+  - >-
+    agent - chat fields that were ignored, such as ``response_format`` and ``logprobs``, now take effect or get 400. Text parts are joined with a newline.
+    A stream of such a request cannot resume across the upgrade.
+  - agent - responses name the model instead of ``default``, and a stream that fails before its first output gets the error's status.
   - envoy_gateway - the new service key ``chunked_requests`` keeps an overloaded Fabio from truncating a streamed response.
   - fabio - after a reboot, Fabio no longer routes to old instances while the host's Consul server replays its log.
   - swarm - draining a node no longer leaves a surplus agent behind, which stopped ``site`` with "4 of 3 tasks are running".

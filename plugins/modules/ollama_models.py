@@ -50,6 +50,18 @@ options:
         description: System prompt of the model.
         type: str
         default: ""
+      template:
+        description: Chat template in Go's template syntax. If empty, Ollama looks for a built-in template that matches the model.
+        type: str
+        default: ""
+      renderer:
+        description: Name of a prompt renderer that is built into Ollama, as an alternative to a template.
+        type: str
+        default: ""
+      parser:
+        description: Name of a parser for tool calls and reasoning that is built into Ollama.
+        type: str
+        default: ""
   url:
     description: URL of the local Ollama server.
     type: str
@@ -192,7 +204,7 @@ def main() -> None:
         "files": {"type": "list", "elements": "str", "default": []},
         "quantize": {"type": "str", "default": ""},
         "parameters": {"type": "dict", "default": {}},
-        "system": {"type": "str", "default": ""},
+        **{key: {"type": "str", "default": ""} for key in ("system", "template", "renderer", "parser")},
     }
     module = AnsibleModule(
         argument_spec={

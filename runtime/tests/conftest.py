@@ -2,6 +2,7 @@
 
 from collector import collector
 from hypothesis import settings
+from scripted_models import scripted
 from servers_here import broker, broker_settings, model_server, redis_settings, tls_broker_settings, topology
 
 __all__ = [
@@ -10,6 +11,7 @@ __all__ = [
     "collector",
     "model_server",
     "redis_settings",
+    "scripted",
     "tls_broker_settings",
     "topology",
 ]

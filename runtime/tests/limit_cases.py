@@ -7,7 +7,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
-from sutazai_runtime.agent import openai, parsing
+from sutazai_runtime.agent import parsing
+from sutazai_runtime.agent.model_api import fields
 from sutazai_runtime.agent.settings import Limits
 
 CHAT, EMBEDDINGS, TASKS = "/v1/chat/completions", "/v1/embeddings", "/v1/tasks"
@@ -73,9 +74,15 @@ CASES = [
         "max_history_page_tasks", 422, lambda n: {"method": "GET", "url": f"/v1/history?tenant_id=42&limit={n}"}
     ),
     Case("Keys of an object", parsing.MAX_OBJECT_KEYS, 400, lambda n: chat(ignored=dict.fromkeys(range(n), 0))),
-    Case("Characters of a stop sequence", openai.MAX_STOP_CHARACTERS, 400, lambda n: chat(stop="z" * n)),
-    Case("`temperature`", openai.MAX_TEMPERATURE, 400, lambda n: chat(temperature=n)),
-    Case("`max_tokens`", openai.MAX_TOKENS, 400, lambda n: chat(max_tokens=n)),
+    Case("Characters of a stop sequence", fields.MAX_STOP_CHARACTERS, 400, lambda n: chat(stop="z" * n)),
+    Case(
+        "Tools",
+        fields.MAX_TOOLS,
+        400,
+        lambda n: chat(tools=[{"type": "function", "function": {"name": f"f{each}"}} for each in range(n)]),
+    ),
+    Case("`temperature`", fields.MAX_TEMPERATURE, 400, lambda n: chat(temperature=n)),
+    Case("`max_tokens`", fields.MAX_TOKENS, 400, lambda n: chat(max_tokens=n)),
     Case("Magnitude of an integer", parsing.MAX_INTEGER, 400, lambda n: chat(seed=n)),
     Case(
         "Characters of a header",

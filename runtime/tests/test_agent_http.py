@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 from sutazai_runtime.agent.http import PROBLEM, Health, create_http
 from sutazai_runtime.agent.service import LocalService, NotTaken
 from sutazai_runtime.agent.settings import AgentSettings
-from sutazai_runtime.clients.inference import EchoBackend, Refused
+from sutazai_runtime.inference import EchoBackend, Refused
 from sutazai_runtime.schemas.task import TaskRequest
 
 TASK = {"tenant_id": 42, "agent_id": "agent-1", "prompt": "Why?"}

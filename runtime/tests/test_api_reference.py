@@ -11,9 +11,8 @@ from test_agent_history import Kept
 from test_agent_http import Recorded, ask
 
 from sutazai_runtime.agent import tasks_pb2
-from sutazai_runtime.agent.embeddings import EmbeddingBody
 from sutazai_runtime.agent.http import Health, create_http
-from sutazai_runtime.agent.openai import ChatBody
+from sutazai_runtime.agent.model_api import routes
 from sutazai_runtime.agent.rpc_access import CODES
 from sutazai_runtime.agent.settings import AgentSettings
 from sutazai_runtime.schemas.erasure import Scope
@@ -28,11 +27,10 @@ class Forgetting(Recorded):
 
 
 APP = create_http(AgentSettings(), Forgetting(), Health(), "echo", Kept())
-ROUTES = sorted(f"{method} {route.path}" for route in APP.routes for method in route.methods)
+ROUTES = sorted(f"{method} {route.path_format}" for route in APP.routes for method in route.methods)
 BODIES = {
     "/v1/tasks": RecallRequest,
-    "/v1/chat/completions": ChatBody,
-    "/v1/embeddings": EmbeddingBody,
+    **routes.BODIES,
     "/v1/memory/passages": StoreRequest,
     "/v1/memory/search": SearchRequest,
     "/v1/memory/forget": ForgetRequest,

@@ -22,6 +22,10 @@ def chunks(text):
     return [json.loads(line[6:]) for line in text.splitlines() if line.startswith("data: {")]
 
 
+def error_of(response):
+    return (chunks(response.text)[-1] if response.is_success else response.json())["error"]
+
+
 def said(chunk):
     return chunk["choices"][0]["delta"].get("content", "") if chunk.get("choices") else ""
 
@@ -34,7 +38,7 @@ def test_a_conversation_is_gone_on_with():
     assert (answer["object"], answer["usage"]["total_tokens"]) == ("chat.completion", 8)
     parts = [{"type": "text", "text": "a"}, {"type": "text", "text": "b"}]
     answer = ask(LocalService(EchoBackend(), 1, 9), path=CHAT, json={"messages": [{"role": "user", "content": parts}]})
-    assert answer.json()["choices"][0]["message"]["content"] == "ab"
+    assert answer.json()["choices"][0]["message"]["content"] == "a\nb"
     models = ask(Recorded(), "GET", "/v1/models").json()
     assert [model["id"] for model in models["data"]] == ["default"]
 
@@ -43,7 +47,7 @@ def test_a_conversation_is_gone_on_with():
     ("changes", "headers", "status", "says"),
     [
         ({"messages": []}, {}, 400, "messages"),
-        ({"messages": [{"role": "user", "content": [{"type": "image_url"}]}]}, {}, 400, "type"),
+        ({"messages": [{"role": "user", "content": [{"type": "input_audio"}]}]}, {}, 400, "type"),
         ({"tools": [{}]}, {}, 400, "tools"),
         ({"n": 2}, {}, 400, "n:"),
         ({"model": "gpt-9"}, {}, 404, "model 'gpt-9' does not exist"),
@@ -159,13 +163,13 @@ def test_an_answer_is_read_while_it_grows(topology, broker_settings, redis_setti
         assert last["choices"][0]["finish_reason"] == "length" and counted["usage"]["completion_tokens"] == 4
         whole = running.http.post(CHAT, json=ASKED).json()
         assert whole["choices"][0]["message"]["content"] == "Because it is so."
-        # A model server that refuses: the stream ends with an error, not as if it were whole.
         model_server.statuses[:] = [404]
-        failed = running.http.post(CHAT, json=body).text
-        assert "the model server returned 404" in chunks(failed)[-1]["error"]["message"] and "[DONE]" not in failed
+        failed = running.http.post(CHAT, json=body)
+        # If the first keepalive comment was due before the failure, the error is the stream's last event.
+        assert "the model server returned 404" in error_of(failed)["message"] and "[DONE]" not in failed.text
         model_server.statuses[:] = [404]
         assert running.http.post(CHAT, json=ASKED).status_code == 502
         model_server.context = 5
         refused = running.http.post(CHAT, json=ASKED)
         assert (refused.status_code, refused.json()["error"]["code"]) == (400, "context_length_exceeded")
-        assert chunks(running.http.post(CHAT, json=body).text)[-1] == refused.json()
+        assert error_of(running.http.post(CHAT, json=body)) == refused.json()["error"]

@@ -9,7 +9,7 @@ from limit_cases import EMBEDDINGS, TASKS, WHOSE, chat, post
 from test_agent_http import Recorded, ask
 
 from sutazai_runtime.agent.handling import Busy
-from sutazai_runtime.clients.model_servers import error_for
+from sutazai_runtime.clients.models.servers import error_for
 from sutazai_runtime.core.errors import InvalidRequest, Refused, TooLong, Unavailable, client_error_of, reason_of
 
 

@@ -37,7 +37,7 @@ def test_each_text_has_its_vector_in_the_form_that_is_asked_for():
         ({"input": []}, 400, "input"),
         ({"input": [[1, 2]]}, 400, "check_embedding_ctx_length"),
         ({"input": [1, 2]}, 400, "token IDs"),
-        ({"dimensions": 8}, 400, "dimensions"),
+        ({"dimensions": 0}, 400, "dimensions"),
         ({"model": "other"}, 404, "model 'other' does not exist"),
     ],
 )
@@ -63,14 +63,17 @@ def test_the_api_describes_itself():
         "/v1/tasks/{task_id}",
         "/v1/chat/completions",
         "/v1/embeddings",
+        "/v1/completions",
+        "/v1/responses",
         "/v1/models",
+        "/v1/models/{model}",
         "/v1/memory/passages",
         "/v1/memory/search",
         "/v1/memory/forget",
         "/v1/erasures",
     }
     text = json.dumps(found)
-    for path in set(found["paths"]) - {"/v1/tasks/{task_id}", "/v1/models"}:
+    for path in set(found["paths"]) - {"/v1/tasks/{task_id}", "/v1/models", "/v1/models/{model}"}:
         reference = found["paths"][path]["post"]["requestBody"]["content"]["application/json"]["schema"]["$ref"]
         assert "properties" in found["components"]["schemas"][reference.rpartition("/")[2]]
     named = {each.split('"')[0] for each in text.split("#/components/schemas/")[1:]}

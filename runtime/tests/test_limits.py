@@ -132,7 +132,7 @@ def passages(*items):
         (chat(top_p="nan"), 400, "top_p: "),
         (chat(seed="9" * 30), 400, "seed: "),
         (chat(stop=""), 400, "stop."),
-        (chat(messages=[MESSAGE, {"role": "user", "content": ""}]), 400, "messages.1.content: "),
+        (chat(messages=[MESSAGE, {"role": "user"}]), 400, "messages.1: "),
         (post(EMBEDDINGS, {"input": ["a", ""]}), 400, "input.1: "),
         ({**chat(), "content": b"9" * 5000}, 400, "a number that does not fit into 64 bits"),
         ({**chat(), "content": b"[" * 40_000}, 400, "nested deeper than the limit of 64 levels"),

@@ -12,7 +12,7 @@ import types
 import pytest
 
 from sutazai_runtime import inference as model
-from sutazai_runtime.clients import model_servers
+from sutazai_runtime.clients.models import servers as model_servers
 from sutazai_runtime.core.settings import InferenceSettings
 from tests.integration import redis_servers
 from tests.integration.ports import free_ports

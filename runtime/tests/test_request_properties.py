@@ -17,9 +17,34 @@ WHOSE = {"tenant_id": 42, "agent_id": "agent-1", "task_id": UUID}
 MESSAGES = [{"role": "system", "content": "a"}, {"role": "user", "content": [{"type": "text", "text": "b"}]}]
 OPTIONS = {"temperature": 1, "top_p": 1, "seed": 1, "stop": ["z"], "max_tokens": 9, "max_completion_tokens": 9}
 STREAM = {"stream": True, "stream_options": {"include_usage": True}}
+FUNCTION, CALL = {"name": "f", "parameters": {}}, {"name": "f", "arguments": "{}"}
 VALID = {
     "/v1/tasks": {**WHOSE, "prompt": "a", "recall": 1},
-    CHAT: {"messages": MESSAGES, "model": "default", "n": 1, **OPTIONS, **STREAM},
+    CHAT: {
+        "messages": [
+            *MESSAGES,
+            {"role": "assistant", "tool_calls": [{"id": "c", "function": CALL}]},
+            {"role": "tool", "tool_call_id": "c", "content": "d"},
+        ],
+        "model": "default",
+        "n": 1,
+        "tools": [{"type": "function", "function": FUNCTION}],
+        "tool_choice": {"type": "function", "function": {"name": "f"}},
+        "response_format": {"type": "json_schema", "json_schema": {"schema": {}}},
+        **OPTIONS,
+        **STREAM,
+    },
+    "/v1/responses": {
+        "input": [
+            {"role": "user", "content": [{"type": "input_text", "text": "a"}]},
+            {"type": "function_call", "call_id": "c", **CALL},
+            {"type": "function_call_output", "call_id": "c", "output": "d"},
+        ],
+        "tools": [{"type": "function", **FUNCTION}],
+        "text": {"format": {"type": "json_schema", "schema": {}}},
+        "stream": True,
+    },
+    "/v1/completions": {"prompt": ["a"], "echo": False, **STREAM},
     "/v1/embeddings": {"input": ["a", "b"], "model": "default", "encoding_format": "float"},
     "/v1/memory/passages": {**WHOSE, "passages": [{"id": "a", "text": "a"}, {"text": "b"}]},
     "/v1/memory/search": {**WHOSE, "prompt": "a", "limit": 1},

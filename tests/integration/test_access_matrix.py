@@ -61,7 +61,7 @@ class Endpoint:
 
     @property
     def path(self) -> str:
-        return self.template.format(task_id=TASK)
+        return self.template.format(task_id=TASK, model="default")
 
     def send(self, to: Listener, headers: Headers, path: str = "") -> tuple[int, str]:
         # The OpenAI-compatible endpoints take the tenant from this header.
@@ -77,6 +77,8 @@ ENDPOINTS = [
     Endpoint("GET", "/v1/tasks/{task_id}", (200, SECRET), query="?tenant_id=42"),
     Endpoint("POST", "/v1/chat/completions", (200, "Hello"), CHAT),
     Endpoint("POST", "/v1/chat/completions", (200, "data: [DONE]"), {**CHAT, "stream": True}),
+    Endpoint("POST", "/v1/responses", (200, "Hello"), {"input": "Hello"}),
+    Endpoint("POST", "/v1/completions", (200, "Hello"), {"prompt": "Hello"}),
     Endpoint("POST", "/v1/embeddings", (200, '"embedding"'), {"model": "default", "input": "Hello"}),
     Endpoint("POST", "/v1/memory/passages", NO_MEMORY, {**OWNER, "passages": [{"text": "Hello"}]}),
     Endpoint("POST", "/v1/memory/search", NO_MEMORY, {**OWNER, "prompt": "Hello"}),
@@ -86,6 +88,7 @@ ENDPOINTS = [
     Endpoint("DELETE", "/v1/history", (200, '"deleted":0'), query=f"?tenant_id=42&task_id={UNKNOWN_TASK}"),
     Endpoint("POST", "/v1/erasures", NO_WORKERS, {"tenant_id": 42, "task_id": UNKNOWN_TASK}),
     Endpoint("GET", "/v1/models", (200, '"default"'), has_tenant=False),
+    Endpoint("GET", "/v1/models/{model}", (200, '"default"'), has_tenant=False),
     Endpoint("GET", "/v1/openapi.json", (200, '"paths"'), has_tenant=False),
 ]
 TENANT_ENDPOINTS = [endpoint for endpoint in ENDPOINTS if endpoint.has_tenant]

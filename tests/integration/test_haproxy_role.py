@@ -401,7 +401,8 @@ def test_a_body_that_is_too_large_is_not_waited_for(edge):
     connection.endheaders()
     answer = connection.getresponse()
     assert (answer.status, answer.getheader("content-type")) == (413, "application/problem+json")
-    assert json.loads(answer.read())["status"] == 413
+    body = json.loads(answer.read())
+    assert (body["status"], body["error"]["code"]) == (413, "request_too_large")
     connection.close()
 
 
@@ -782,6 +783,7 @@ def test_a_client_cannot_name_headers_in_connection(edge, given, forwarded):
 
 class TestWithConsumers:
     KEY = ("X-API-Key", "of-billing")
+    ORIGIN = "https://chat.example.com"
     ISSUER = ec.generate_private_key(ec.SECP256R1())
 
     @pytest.fixture(scope="class")
@@ -795,13 +797,35 @@ class TestWithConsumers:
             {"name": "empty", "keys": ["of-empty"], "tenants": []},
             {"name": "disabled", "keys": [], "requests_per_minute": 1},
         ]
-        output = succeeded(edge.role("configure", gateways={"gateway_routes": {"consumers": consumers}}, diff=True))
+        gateways = {"gateway_routes": {"consumers": consumers}}
+        output = succeeded(edge.role("configure", gateways=gateways, diff=True, haproxy_cors_origins=[cls.ORIGIN]))
         edge.balancers["lb-2"].reload()
         yield edge.balancers["lb-2"]
         output += succeeded(edge.role("configure", diff=True))
         edge.balancers["lb-2"].reload()
         key = base64.b64encode((edge.directory / "state/identity.keys").read_bytes().strip()).decode()
         assert key not in output and hashlib.sha256(b"of-shop").hexdigest() not in output
+
+    @pytest.mark.parametrize(
+        ("method", "path", "origin", "has_key", "status", "allowed"),
+        [
+            ("OPTIONS", "/v1/responses", ORIGIN, False, 204, True),
+            ("OPTIONS", "/v1/responses", f"{ORIGIN}.example.org", False, 401, False),
+            ("OPTIONS", "/other", ORIGIN, False, 401, False),
+            ("GET", "/v1/models", ORIGIN, False, 401, True),
+            ("GET", "/v1/models", ORIGIN, True, 200, True),
+            ("GET", "/v1/models", "null", True, 200, False),
+        ],
+    )
+    def test_only_a_listed_origin_can_use_the_api(self, balancer, method, path, origin, has_key, status, allowed):
+        connection = balancer.connect()
+        connection.request(method, path, headers={"Origin": origin, **dict([self.KEY] if has_key else [])})
+        response = connection.getresponse()
+        connection.close()
+        assert (response.status, response.getheader("Access-Control-Allow-Origin")) == (
+            status,
+            origin if allowed else None,
+        )
 
     def identity(self, balancer: Balancer, seen: dict) -> list[str]:
         key = (balancer.directory.parent / "state/identity.keys").read_text().strip()

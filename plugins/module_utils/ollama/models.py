@@ -8,6 +8,8 @@ from typing import Any
 
 #: Beside a model's file, memory is needed for what is being talked about, and for the host itself.
 SHARE_OF_MEMORY = 0.8
+#: A definition has these only if they are set, so that existing models are not created again.
+OPTIONAL = ("quantize", "template", "renderer", "parser")
 
 
 def full_name(name: str) -> str:
@@ -19,7 +21,7 @@ def definition(model: Mapping[str, Any]) -> dict[str, Any]:
     """What makes a model what it is, wherever its file lies."""
     return {
         "sha256": model["sha256"].lower(),
-        **({"quantize": model["quantize"]} if model.get("quantize") else {}),
+        **{key: model[key] for key in OPTIONAL if model.get(key)},
         "parameters": model.get("parameters") or {},
         "system": model.get("system") or "",
     }
@@ -46,7 +48,7 @@ def request(model: Mapping[str, Any], checksums: Mapping[str, str]) -> dict[str,
     about = definition(model)
     files = {name: f"sha256:{checksum}" for name, checksum in checksums.items()}
     body = {"model": model["name"], "files": files, "stream": False}
-    return body | {key: about[key] for key in ("quantize", "parameters", "system") if about.get(key)}
+    return body | {key: about[key] for key in (*OPTIONAL, "parameters", "system") if about.get(key)}
 
 
 def too_large(name: str, file_bytes: int, memory_bytes: int) -> str:

@@ -204,6 +204,32 @@ argument_specs:
         description: Additional environment variables for the agent, as listed in C(runtime/README.md). Do not put secrets here.
         type: dict
         default: {}
+      agent_models:
+        description: >-
+          Models that requests can name. The default lists C(ollama_models) if the workers use the group C(ollama). The name C(default) always selects
+          the workers' configured model.
+        type: list
+        elements: dict
+        default: "{{ __agent_ollama_models }}"
+        options:
+          name:
+            description: Name of the model on the model server.
+            type: str
+            required: true
+          aliases:
+            description: Other names of the model. With V(default), responses of the default model report this entry's name, and its limits apply.
+            type: list
+            elements: str
+          kind:
+            description: What the model is offered for. The default is V(chat).
+            type: str
+            choices: [chat, embedding]
+          context_length:
+            description: Context length that C(/v1/models) reports, in tokens.
+            type: int
+          images:
+            description: Whether requests may contain images. The default is V(false).
+            type: bool
       agent_identity_mode:
         description:
           - How agents identify a request's consumer. The default is V(signed) if C(gateway_routes) has consumers, and V(none) otherwise.

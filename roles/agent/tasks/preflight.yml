@@ -18,6 +18,8 @@
       otherwise: >-
         agent_registry_password must be set when agent_image_source is registry. Set it to the password of the user {{ agent_registry_user }}
         (registry_password for the platform's registry). If the registry needs no authentication, set agent_registry_user to ''.
+    - holds: "{{ __agent_model_names | unique | length == __agent_model_names | length }}"
+      otherwise: The names and aliases in agent_models or ollama_models must be unique, but are {{ __agent_model_names | join(', ') }}.
     - holds: "{{ not __agent_queue or agent_rabbitmq_nodes | length > 0 }}"
       otherwise: agent_rabbitmq_nodes must not be empty when agent_execution is queue. Add hosts to the group rabbitmq, or set agent_execution to local.
     - holds: "{{ not __agent_queue or agent_redis_nodes | length > 0 }}"

@@ -45,7 +45,27 @@ __agent_environment: >-
                                           __agent_history_environment if __agent_history else {},
                                           __agent_tracing_environment if agent_tracing_urls else {},
                                           __agent_tracing_login if agent_tracing_urls and agent_tracing_password else {}, agent_environment) }}
+# The models of the group ollama, if the workers use that group.
+__agent_ollama_models: >-
+  {%- set models = [] -%}
+  {%- set worker = hostvars[groups['agents'][0]] if groups['agents'] | default([]) else {} -%}
+  {%- set server = hostvars[groups['ollama'][0]] if groups['ollama'] | default([]) else {} -%}
+  {%- set defaults = {'chat': worker.celery_inference_model | default(''), 'embedding': worker.celery_embedding_model | default('')} -%}
+  {%- if worker.celery_inference_backend | default('') == 'http' and '.service.consul' in worker.celery_inference_url | default('.service.consul') -%}
+  {%- for model in server.ollama_models | default([]) -%}
+  {%- set spellings = [model.name, model.name ~ ':latest', model.name | replace(':latest', '')] -%}
+  {%- set kind = model.kind | default('embedding' if defaults.embedding in spellings and defaults.chat not in spellings else 'chat') -%}
+  {%- set context = model.parameters.num_ctx | default(server.ollama_context_length | default(4096)) -%}
+  {%- set _ = models.append({'name': model.name, 'kind': kind, 'images': model.images | default(false) | bool,
+                             'aliases': model.aliases | default([]) + (['default'] if defaults[kind] in spellings else []),
+                             'context_length': context | int if kind == 'chat' else 0}) -%}
+  {%- endfor -%}
+  {%- endif -%}
+  {{ models }}
+__agent_model_names: >-
+  {{ (agent_models | map(attribute='name') | list + agent_models | map(attribute='aliases', default=[]) | flatten) | reject('eq', 'default') | list }}
 __agent_common_environment:
+  SUTAZAI_AGENT_MODELS: "{{ agent_models | to_json }}"
   SUTAZAI_AGENT_EXECUTION: "{{ agent_execution }}"
   SUTAZAI_AGENT_LAME_DUCK_SECONDS: "{{ agent_lame_duck_seconds | string }}"
   SUTAZAI_AGENT_DRAIN_SECONDS: "{{ agent_drain_seconds | string }}"

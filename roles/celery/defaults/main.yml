@@ -41,6 +41,9 @@ celery_redis_sentinels: "{{ __celery_redis_sentinels if __celery_redis_mode == '
 celery_redis_master_name: "{{ hostvars[__celery_redis_host].redis_sentinel_master_name | default('redis') }}"
 celery_redis_user: application
 celery_inference_url: "{{ 'https://ollama.service.consul:11435' if groups['ollama'] | default([]) else 'http://127.0.0.1:11434' }}"
+celery_inference_api_key: ""
+celery_inference_ca_file: ""
+celery_inference_max_tokens: 4096
 celery_inference_model: ""
 celery_embedding_model: ""
 celery_inference_timeout_seconds: 240

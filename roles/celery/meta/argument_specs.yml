@@ -168,9 +168,11 @@ argument_specs:
         required: true
         no_log: true
       celery_inference_backend:
-        description: Inference backend. V(http) calls a model server. V(echo) is for tests and returns the prompt, marked as an echo.
+        description: >-
+          Inference backend. V(http) calls Ollama. V(openai) calls a server with OpenAI's API, such as llama-server or vLLM. V(echo) is for tests and returns
+          the prompt, marked as an echo.
         type: str
-        choices: [http, echo]
+        choices: [http, openai, echo]
         required: true
       celery_inference_url:
         description: >-
@@ -178,8 +180,23 @@ argument_specs:
           service in Consul if the inventory has the group C(ollama), and loopback otherwise.
         type: str
         default: "{{ 'https://ollama.service.consul:11435' if groups['ollama'] | default([]) else 'http://127.0.0.1:11434' }}"
+      celery_inference_api_key:
+        description: Bearer token for the model server.
+        type: str
+        default: ""
+        no_log: true
+      celery_inference_ca_file:
+        description: >-
+          CA file on the workers' hosts that verifies the model server, such as C(/etc/ssl/certs/ca-certificates.crt) for a hosted API. If empty, workers use
+          the platform's CA and present their host certificate.
+        type: str
+        default: ""
+      celery_inference_max_tokens:
+        description: Output limit of a chat, a response or a completion that sets no limit, in tokens.
+        type: int
+        default: 4096
       celery_inference_model:
-        description: Model that generates answers. Required with the V(http) backend.
+        description: Default model for text generation. Required unless the backend is V(echo).
         type: str
         default: ""
       celery_embedding_model:

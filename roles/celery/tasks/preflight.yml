@@ -16,8 +16,12 @@
       otherwise: celery_time_limit_seconds must be at least 1, but is {{ celery_time_limit_seconds }}.
     - holds: "{{ celery_deliveries | int >= 1 }}"
       otherwise: celery_deliveries must be at least 1, but is {{ celery_deliveries }}.
-    - holds: "{{ celery_inference_backend != 'http' or celery_inference_model | length > 0 }}"
-      otherwise: celery_inference_model must be set when celery_inference_backend is http. Set it to the name of a model on the model server.
+    - holds: "{{ celery_inference_backend == 'echo' or celery_inference_model | length > 0 }}"
+      otherwise: celery_inference_model must be set when celery_inference_backend is http or openai. Set it to the name of a model on the model server.
+    - holds: "{{ celery_inference_backend != 'openai' or celery_inference_url is search('^https?://[^/]+/.') }}"
+      otherwise: celery_inference_url must be the API's base URL, such as https://llm.example.com/v1, when celery_inference_backend is openai.
+    - holds: "{{ celery_inference_max_tokens | int >= 1 }}"
+      otherwise: celery_inference_max_tokens must be at least 1, but is {{ celery_inference_max_tokens }}.
     - holds: "{{ celery_time_limit_seconds | int < 1 or celery_inference_timeout_seconds | int < celery_time_limit_seconds | int }}"
       otherwise: >-
         celery_inference_timeout_seconds ({{ celery_inference_timeout_seconds }}) must be less than celery_time_limit_seconds

@@ -73,6 +73,7 @@ __celery_files:
     group: "{{ __celery_user }}"
     mode: "0640"
   - "{{ __celery_broker_password }}"
+  - {path: "{{ __celery_configuration }}/inference.key", content: "{{ celery_inference_api_key }}", owner: "{{ __celery_user }}", mode: "0600"}
   - {path: "{{ __celery_configuration }}/redis.password", content: "{{ celery_redis_password }}", owner: "{{ __celery_user }}", mode: "0600"}
   - path: "{{ __celery_unit }}"
     content: "{{ lookup('sutazai.platform.template', 'celery-worker@.service.j2') }}"

@@ -16,6 +16,7 @@ haproxy_tls_minimum_version: TLSv1.2
 haproxy_platform_ca_file: "{{ platform_tls_ca_file | default('/etc/sutazai/pki/ca.crt') }}"
 haproxy_platform_cert_file: "{{ platform_tls_cert_file | default('/etc/sutazai/pki/host.crt') }}"
 haproxy_tls_reload_directory: "{{ platform_tls_directory | default('/etc/sutazai/pki') }}/reload.d"
+haproxy_cors_origins: []
 haproxy_proxies: []
 haproxy_rate_limits_enabled: true
 haproxy_client_requests_per_second: 100

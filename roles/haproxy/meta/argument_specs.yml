@@ -99,6 +99,11 @@ argument_specs:
         description: Directory of the reload hooks that the role C(pki) runs after it renews a certificate.
         type: path
         default: "{{ platform_tls_directory | default('/etc/sutazai/pki') }}/reload.d"
+      haproxy_cors_origins:
+        description: Origins of the web pages that may call the paths below C(/v1/), such as V(https://chat.example.com), or V(*) for every origin.
+        type: list
+        elements: str
+        default: []
       haproxy_proxies:
         description: >-
           Addresses and networks of trusted proxies in front of the load balancers. HAProxy uses the last address in their C(X-Forwarded-For) header

@@ -7,6 +7,8 @@
   loop:
     - holds: "{{ inventory_hostname in haproxy_members }}"
       otherwise: haproxy_members ({{ haproxy_members | join(', ') }}) must include {{ inventory_hostname }}. Add the host to the group load_balancers.
+    - holds: "{{ haproxy_cors_origins | reject('regex', '^([*]|https?://[a-z0-9.-]+(:[0-9]+)?)\\Z') | length == 0 }}"
+      otherwise: haproxy_cors_origins must list origins in lower case and without a path, such as https://chat.example.com, or "*".
     - holds: "{{ haproxy_gateways | length > 0 }}"
       otherwise: haproxy_gateways must not be empty. Add at least one host to the group gateways.
     - holds: "{{ __haproxy_ports | unique | length == __haproxy_ports | length }}"

@@ -43,6 +43,18 @@ __haproxy_over_limit:
   status: 429
   detail: &over_limit Rate limit exceeded. This consumer has used all of its requests for the current minute.
   error: {message: *over_limit, type: rate_limit_error, code: rate_limit_exceeded}
+__haproxy_too_fast:
+  type: about:blank
+  title: Too Many Requests
+  status: 429
+  detail: &too_fast Rate limit exceeded for this client address or API key. Retry in 1 second.
+  error: {message: *too_fast, type: rate_limit_error, code: rate_limit_exceeded}
+__haproxy_too_large:
+  type: about:blank
+  title: Content Too Large
+  status: 413
+  detail: &too_large The request body exceeds the limit of {{ haproxy_request_body_maximum_bytes | int }} bytes.
+  error: {message: *too_large, type: invalid_request_error, code: request_too_large}
 __haproxy_unauthorized:
   type: about:blank
   title: Unauthorized

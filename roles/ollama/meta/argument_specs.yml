@@ -76,6 +76,35 @@ argument_specs:
             description: System prompt of the model.
             type: str
             default: ""
+          template:
+            description: Chat template in Go's template syntax. If empty, Ollama looks for a built-in template that matches the model.
+            type: str
+            default: ""
+          renderer:
+            description: Name of a prompt renderer that is built into Ollama, as an alternative to a template.
+            type: str
+            default: ""
+          parser:
+            description: Name of a parser for tool calls and reasoning that is built into Ollama.
+            type: str
+            default: ""
+          check_template:
+            description: Whether verification fails if the model's prompt lacks the system message. Turn it off for a model that only continues text.
+            type: bool
+            default: true
+          aliases:
+            description: Other names of the model in the platform's API.
+            type: list
+            elements: str
+            default: []
+          kind:
+            description: What the platform's API offers the model for. The default is V(embedding) for C(celery_embedding_model), and V(chat) for other models.
+            type: str
+            choices: [chat, embedding]
+          images:
+            description: Whether the platform's API accepts images for this model.
+            type: bool
+            default: false
       ollama_address:
         description: IP address on which Ollama listens for TLS connections.
         type: str

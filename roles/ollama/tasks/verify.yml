@@ -43,6 +43,34 @@
           else 'returns HTTP ' ~ __ollama_answer.status ~ ' for the model ' ~ ollama_models[0].name }}.
           Check `journalctl -u ollama -u {{ __ollama_guard }}`.
 
+- name: Verify the chat templates
+  when: not ansible_check_mode
+  block:
+    - name: Render a prompt with a system message
+      ansible.builtin.uri:
+        url: "http://127.0.0.1:{{ __ollama_local_port }}/api/chat"
+        method: POST
+        body_format: json
+        body: {model: "{{ item }}", messages: "{{ __ollama_test_messages }}", stream: false, _debug_render_only: true, options: {num_predict: 1}}
+        status_code: [200, 400]
+        use_proxy: false
+        timeout: "{{ ollama_answer_seconds }}"
+      loop: "{{ __ollama_chat_models }}"
+      register: __ollama_prompts
+
+    # An embedding model does not support chat, and needs no template.
+    - name: Fail if a prompt lacks the system message
+      ansible.builtin.assert:
+        that: >-
+          __ollama_test_messages[0].content in item.json['_debug_info'].rendered_template | default('')
+          or 'does not support chat' in item.json.error | default('')
+        quiet: true
+        fail_msg: >-
+          The prompt of the model {{ item.item }} lacks the system message. {{ item.json.error | default('') }}
+          Set its template or renderer in ollama_models (docs/models.md#chat-templates).
+      loop: "{{ __ollama_prompts.results }}"
+      loop_control: {label: "{{ item.item }}"}
+
 - name: Fail if a model differs between hosts
   ansible.builtin.assert:
     that: item.others | difference([item.mine]) | length == 0

@@ -52,10 +52,18 @@ __ollama_models: >-
   {%- set _ = found.append({'name': model.name, 'path': path if files else path ~ '.gguf', 'files': files | list,
                             'sha256': files | dictsort | string | replace('sha256:', '') | hash('sha256') if files
                                       else model.sha256 | default('') | replace('sha256:', ''),
-                            'quantize': model.quantize | default(''),
+                            'quantize': model.quantize | default(''), 'template': model.template | default(''),
+                            'renderer': model.renderer | default(''), 'parser': model.parser | default(''),
                             'parameters': model.parameters | default({}), 'system': model.system | default('')}) -%}
   {%- endfor -%}
   {{ found }}
+__ollama_chat_models: >-
+  {%- set names = [] -%}
+  {%- for model in ollama_models if model.kind | default('chat') == 'chat' and model.check_template | default(true) | bool -%}
+  {%- set _ = names.append(model.name) -%}
+  {%- endfor -%}
+  {{ names }}
+__ollama_test_messages: [{role: system, content: Respond in French.}, {role: user, content: Hello}]
 # Of each model the digest here, and those of all hosts that were asked in this run.
 __ollama_digests: >-
   {%- set found = [] -%}

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import plan
 
@@ -127,3 +129,33 @@ def test_agents_run_on_managers_that_have_the_label_and_on_no_others():
     assert plan.problems(demand(agent_replicas=3), managers("true")) == []
     (problem,) = plan.problems(demand(agent_replicas=3), managers("false"))
     assert "satisfies `node.labels.sutazai.agents == true`" in problem
+
+
+def with_models(models, **worker):
+    settings = {"celery_inference_backend": "http", "celery_inference_model": "small:latest", **worker}
+    hosts = {"agent-1": settings, "model-1": {"ollama_models": models, "ollama_context_length": 2048}}
+    return {"groups": {**INVENTORY["groups"], "ollama": ["model-1"]}, "hostvars": {**INVENTORY["hostvars"], **hosts}}
+
+
+def test_the_agents_offer_the_models_of_the_group_ollama():
+    models = [
+        {"name": "small"},
+        {"name": "large", "aliases": ["gpt-4o"], "images": "yes", "parameters": {"num_ctx": 8192}},
+        {"name": "minilm"},
+    ]
+    role = Role("agent", {**INVENTORY, **with_models(models, celery_embedding_model="minilm")})
+    assert json.loads(role.value("__agent_common_environment")["SUTAZAI_AGENT_MODELS"]) == [
+        {"name": "small", "kind": "chat", "images": False, "aliases": ["default"], "context_length": 2048},
+        {"name": "large", "kind": "chat", "images": True, "aliases": ["gpt-4o"], "context_length": 8192},
+        {"name": "minilm", "kind": "embedding", "images": False, "aliases": ["default"], "context_length": 0},
+    ]
+
+
+@pytest.mark.parametrize("worker", [{"celery_inference_url": "http://gpu:11434"}, {"celery_inference_backend": "echo"}])
+def test_the_agents_offer_no_model_that_the_workers_do_not_use(worker):
+    assert Role("agent", {**INVENTORY, **with_models([{"name": "small"}], **worker)}).value("agent_models") == []
+
+
+def test_an_alias_cannot_be_another_models_name():
+    (refusal,) = refusals(**with_models([{"name": "small"}, {"name": "large", "aliases": ["small"]}]))
+    assert "must be unique, but are small, large, small" in refusal

@@ -67,7 +67,9 @@ def options(arguments: Sequence[str]) -> argparse.Namespace:
         help="run tasks on the workers (queue) or in this process (local) (SUTAZAI_AGENT_EXECUTION)",
     )
     parser.add_argument(
-        "--backend", choices=("echo", "http"), help="inference backend for local execution (SUTAZAI_INFERENCE_BACKEND)"
+        "--backend",
+        choices=("echo", "http", "openai"),
+        help="inference backend for local execution (SUTAZAI_INFERENCE_BACKEND)",
     )
     parser.add_argument(
         "--service-seconds",

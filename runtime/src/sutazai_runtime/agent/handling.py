@@ -7,11 +7,20 @@ from dataclasses import dataclass, field
 from http import HTTPStatus
 from typing import Any
 
+from typing_extensions import TypedDict
+
 from sutazai_runtime.agent.reasons import public_reason
 from sutazai_runtime.agent.service import Answer, NotTaken, Overloaded, Service
 from sutazai_runtime.core.errors import client_error_of
 from sutazai_runtime.schemas.history import SUBMITTED_AT
 from sutazai_runtime.schemas.task import TaskRequest
+
+
+class OpenAiError(TypedDict):
+    message: str
+    type: str
+    param: str | None
+    code: str | None
 
 
 class Problem(Exception):
@@ -23,7 +32,17 @@ class Problem(Exception):
 
     def body(self) -> dict[str, Any]:
         named = {"type": "about:blank", "title": self.status.phrase, "status": int(self.status), "detail": self.detail}
-        return {**named, **self.more}
+        return {**named, **self.more, "error": self.openai_error()}
+
+    def openai_error(self) -> OpenAiError:
+        """OpenAI's clients show only this member of a body."""
+        fields = [each["field"] for each in self.more.get("errors", ())]
+        return {
+            "message": self.detail,
+            "type": "invalid_request_error" if self.status < 500 else "server_error",
+            "param": fields[0] if fields else self.more.get("param"),
+            "code": self.more.get("code"),
+        }
 
 
 class Busy(Problem):

@@ -18,12 +18,11 @@ from starlette.types import ASGIApp, Message, Receive, Scope, Send
 from sutazai_runtime import __version__
 from sutazai_runtime.agent.body import body_of
 from sutazai_runtime.agent.callers import caller_of
-from sutazai_runtime.agent.embeddings import EmbeddingBody, add_embeddings
 from sutazai_runtime.agent.erasure import add_erasure
 from sutazai_runtime.agent.handling import Outcome, Problem, failure_status, submit
 from sutazai_runtime.agent.history import add_history
 from sutazai_runtime.agent.lookup import find
-from sutazai_runtime.agent.openai import ChatBody, add_openai
+from sutazai_runtime.agent.model_api.routes import BODIES, add_model_api
 from sutazai_runtime.agent.openapi import add_openapi, query_parameters
 from sutazai_runtime.agent.parsing import edge_request_id, parsed, parsed_query, quoted
 from sutazai_runtime.agent.service import Service
@@ -233,8 +232,7 @@ def create_http(
         """Deletes the agent's passages from its memory. Task results and the history keep their copies; POST /v1/erasures removes those too."""
         return await answer(request, ForgetRequest)
 
-    add_openai(app, settings, service)
-    add_embeddings(app, settings, service)
+    add_model_api(app, settings, service)
 
     @app.get("/v1/tasks/{task_id}", summary="Get a task's result", openapi_extra=query_parameters(TaskQuery))
     async def get_task(task_id: str, request: Request) -> Response:
@@ -249,8 +247,7 @@ def create_http(
 
     bodies: dict[str, type[BaseModel]] = {
         "/v1/tasks": RecallRequest,
-        "/v1/chat/completions": ChatBody,
-        "/v1/embeddings": EmbeddingBody,
+        **BODIES,
         "/v1/memory/passages": StoreRequest,
         "/v1/memory/search": SearchRequest,
         "/v1/memory/forget": ForgetRequest,

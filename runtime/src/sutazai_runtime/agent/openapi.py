@@ -7,10 +7,13 @@ from typing import Any
 
 from fastapi import FastAPI
 from fastapi.openapi.utils import get_openapi
-from pydantic import BaseModel
+from pydantic import BaseModel, TypeAdapter
 from pydantic.json_schema import models_json_schema
 
+from sutazai_runtime.agent.handling import OpenAiError
+
 PATH = "/v1/openapi.json"
+ERROR_TYPES = ("application/json", "application/problem+json")
 
 
 def add_openapi(app: FastAPI, bodies: Mapping[str, type[BaseModel]]) -> None:
@@ -42,6 +45,15 @@ def _description(app: FastAPI, bodies: Mapping[str, type[BaseModel]]) -> dict[st
         [(body, "validation") for body in bodies.values()], ref_template="#/components/schemas/{model}"
     )
     found.setdefault("components", {}).setdefault("schemas", {}).update(shared["$defs"])
+    components = found["components"]
+    error = {"type": "object", "required": ["error"], "properties": {"error": TypeAdapter(OpenAiError).json_schema()}}
+    components["schemas"]["ErrorBody"] = error
+    components["securitySchemes"] = {"key": {"type": "http", "scheme": "bearer"}}
+    found["security"] = [{"key": []}]
+    errors = {kind: {"schema": {"$ref": "#/components/schemas/ErrorBody"}} for kind in ERROR_TYPES}
+    for operation in (each for methods in found["paths"].values() for each in methods.values()):
+        operation["responses"].pop("422", None)  # FastAPI's own format, which the agent never sends
+        operation["responses"]["default"] = {"description": "An error", "content": errors}
     for path, body in bodies.items():
         content = {"application/json": {"schema": schemas[(body, "validation")]}}
         found["paths"][path]["post"]["requestBody"] = {"required": True, "content": content}

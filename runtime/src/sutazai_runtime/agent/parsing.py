@@ -24,6 +24,8 @@ Model = TypeVar("Model", bound=BaseModel)
 Location = tuple[str | int, ...]
 
 MAX_ERRORS = 5
+# Pydantic quotes an unknown `type` in full.
+MAX_MESSAGE_CHARACTERS = 200
 MAX_OBJECT_KEYS = 1024
 MAX_QUERY_BYTES = 2048
 MAX_HEADER_CHARACTERS = 1024
@@ -32,12 +34,16 @@ MAX_INTEGER = 2**64 - 1
 QUOTED_CHARACTERS = 64
 # PostgreSQL cannot store NUL, and UTF-8 cannot encode half of a surrogate pair.
 FORBIDDEN = re.compile("[\0\ud800-\udfff]")
+# In a queued message, Kombu would decode such an object as a Python value.
+KOMBU_KEYS = {"__type__", "__value__"}
 # The setting that limits each list, by the list's location without indexes.
 LISTS: dict[Location, str] = {
     ("messages",): "max_messages",
     ("messages", "content"): "max_message_parts",
     ("stop",): "max_stop_sequences",
     ("input",): "max_embedding_inputs",
+    ("input", "content"): "max_message_parts",
+    ("input", "output"): "max_message_parts",
     ("passages",): "max_passages",
 }
 
@@ -51,7 +57,7 @@ def quoted(text: str) -> str:
 def invalid(*errors: tuple[Sequence[str | int], str]) -> Problem:
     """The 422 for these locations and messages."""
     listed = [
-        {"field": quoted(".".join(map(str, location))) or "body", "message": message}
+        {"field": quoted(".".join(map(str, location))) or "body", "message": message[:MAX_MESSAGE_CHARACTERS]}
         for location, message in errors[:MAX_ERRORS]
     ]
     detail = "; ".join(f"{each['field']}: {each['message']}" for each in listed)
@@ -138,6 +144,8 @@ def _check(value: Any, location: Location, limits: Limits) -> None:
         raise too_deep(limits)
     elif isinstance(value, dict):
         _check_length(len(value), MAX_OBJECT_KEYS, "keys", location)
+        if value.keys() == KOMBU_KEYS:
+            raise invalid((location, "Input should not have exactly the keys __type__ and __value__"))
         for key, item in value.items():
             _check(key, (*location, key), limits)
             _check(item, (*location, key), limits)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Literal
 
-from pydantic import Field
+from pydantic import BaseModel, ConfigDict, Field
 from pydantic_settings import SettingsConfigDict
 
 from sutazai_runtime.core.settings import Settings
@@ -30,7 +30,22 @@ class Limits(Settings):
     max_history_page_bytes: int = Field(4_194_304, gt=0)
 
 
+class ServedModel(BaseModel):
+    model_config = ConfigDict(extra="forbid", frozen=True)
+
+    name: str
+    aliases: tuple[str, ...] = ()
+    kind: Literal["chat", "embedding"] = "chat"
+    context_length: int = 0
+    images: bool = False
+
+    @property
+    def names(self) -> tuple[str, ...]:
+        return (self.name, *self.aliases)
+
+
 class AgentSettings(Limits):
+    models: tuple[ServedModel, ...] = Field((), description="the models that requests can name, as a JSON list")
     host: str = Field("0.0.0.0", description="listen address")  # noqa: S104 a container's own network
     port: int = Field(8080, ge=0, le=65535)
     grpc_port: int = Field(9090, ge=0, le=65535, description="0 disables gRPC")

@@ -90,8 +90,8 @@ class HistorySettings(Settings):
 class InferenceSettings(Settings):
     model_config = SettingsConfigDict(env_prefix="SUTAZAI_INFERENCE_")
 
-    backend: Literal["echo", "http"] = Field(
-        description="http calls a model server; echo returns the prompt, for tests"
+    backend: Literal["echo", "http", "openai"] = Field(
+        description="http calls Ollama; openai calls an OpenAI-compatible server; echo returns the prompt, for tests"
     )
     url: str = Field(
         "http://127.0.0.1:11434", description="URL of the model servers; all addresses of the host name are used"
@@ -99,7 +99,9 @@ class InferenceSettings(Settings):
     ca_file: Path | None = Field(None, description="CA of the model servers; by default the system's CAs")
     cert_file: Path | None = Field(None, description="client certificate")
     key_file: Path | None = None
-    model: str = Field("", description="model name for the http backend")
+    api_key_file: Path | None = Field(None, description="file that holds the model server's bearer token")
+    model: str = Field("", description="name of the default model")
+    default_max_tokens: int = Field(4096, gt=0, description="output limit of a chat that sets none")
     embedding_model: str = Field("", description="model for embeddings; by default the same as `model`")
     timeout_seconds: float = Field(240, gt=0)
     service_seconds: float = Field(0, ge=0, description="simulated inference time of the echo backend")

@@ -10,6 +10,7 @@ from typing import Any, ClassVar
 
 from pydantic import Field
 
+from sutazai_runtime.schemas.messages import optional
 from sutazai_runtime.schemas.task import Backend, TaskRequest
 
 
@@ -18,12 +19,20 @@ class EmbeddingRequest(TaskRequest):
 
     in_order: ClassVar[bool] = False
     texts: tuple[str, ...] = Field(min_length=1)
+    model: str = optional("", "If empty, the worker's configured model is used")
+    dimensions: int = optional(0, "If 0, the vectors have the model's size")
 
     def digest(self) -> str:
-        return hashlib.sha256("\0".join((super().digest(), *self.texts)).encode()).hexdigest()
+        first = super().digest() + (repr(self.choices) if self.choices else "")
+        return hashlib.sha256("\0".join((first, *self.texts)).encode()).hexdigest()
+
+    @property
+    def choices(self) -> dict[str, Any]:
+        """Empty by default, because users' backends may not take these arguments."""
+        return self.model_dump(include={"model", "dimensions"})
 
     def ask(self, backend: Backend, tell: Callable[[str], None]) -> dict[str, Any]:
-        vectors, tokens = backend.embed(self.texts)
+        vectors, tokens = backend.embed(self.texts, **self.choices)
         return {"vectors": [packed(vector) for vector in vectors], "tokens": tokens}
 
 

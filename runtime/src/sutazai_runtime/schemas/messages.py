@@ -6,12 +6,41 @@ from typing import Any, Literal
 
 from pydantic import BaseModel, ConfigDict, Field
 
+ANY_OBJECT: dict[str, Any] = {"type": "object"}
+
+
+def optional(default: Any, description: str | None = None) -> Any:
+    """A field that is serialized only if it is used. Other tasks keep their digest, and workers of version 0.1.0 accept them."""
+    return Field(default=default, description=description, exclude_if=lambda value: value == default)
+
+
+class ToolCall(BaseModel):
+    model_config = ConfigDict(extra="forbid", frozen=True)
+
+    id: str
+    name: str
+    arguments: str = Field(description="JSON text")
+
 
 class Message(BaseModel):
     model_config = ConfigDict(extra="forbid", frozen=True)
 
-    role: Literal["system", "developer", "user", "assistant"]
+    role: Literal["system", "developer", "user", "assistant", "tool"]
     content: str
+    name: str = optional("")
+    images: tuple[str, ...] = optional((), "Data URLs")
+    reasoning: str = optional("")
+    tool_calls: tuple[ToolCall, ...] = optional(())
+    tool_call_id: str = optional("")
+
+
+class Tool(BaseModel):
+    model_config = ConfigDict(extra="forbid", frozen=True)
+
+    name: str
+    description: str
+    parameters: dict[str, Any]
+    strict: bool
 
 
 class Chat(BaseModel):
@@ -19,5 +48,11 @@ class Chat(BaseModel):
 
     messages: tuple[Message, ...] = Field(min_length=1)
     model: str = Field(default="", description="If empty, the worker's configured model is used")
-    options: dict[str, Any] = Field(default={}, description="Options that are passed to the model server")
+    options: dict[str, Any] = Field(default={}, description="Sampling options, by Ollama's names")
     stream: bool = Field(default=False, description="Whether a client receives the output as a stream")
+    tools: tuple[Tool, ...] = optional(())
+    must_call_tool: bool = optional(False)
+    parallel_tool_calls: bool = optional(True)
+    output_schema: dict[str, Any] | None = optional(None, "The JSON Schema of the output")
+    reasoning_effort: str = optional("")
+    raw: bool = optional(False, "Whether the model continues the only message, without a chat template")

@@ -59,9 +59,9 @@ class Backend(Protocol):
     def generate(self, request: TaskRequest) -> str: ...
 
     def chat(self, chat: Chat, tell: Callable[[str], None]) -> dict[str, Any]:
-        """`output`, `finish_reason` and `usage`."""
+        """`output`, `finish_reason` and `usage`, and optionally `reasoning` and `tool_calls`."""
 
-    def embed(self, texts: Sequence[str]) -> tuple[list[list[float]], int]:
+    def embed(self, texts: Sequence[str], model: str = "", dimensions: int = 0) -> tuple[list[list[float]], int]:
         """A vector for each text, and how many tokens they have."""
 
 

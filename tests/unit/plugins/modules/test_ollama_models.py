@@ -97,6 +97,14 @@ def test_a_model_is_made_once_and_again_when_it_is_another_one(run, ollama):
     assert run(parameters={"temperature": 0})["changed"] is False
 
 
+@pytest.mark.parametrize("setting", [{"template": "{{ .System }} {{ .Prompt }}"}, {"renderer": "a"}, {"parser": "b"}])
+def test_a_template_is_sent_only_if_it_is_set(run, ollama, setting):
+    run()
+    assert not setting.keys() & ollama.asked_for[-1].keys()
+    assert run(**setting)["changed"] is True
+    assert setting.items() <= ollama.asked_for[-1].items()
+
+
 def test_a_model_as_hubs_have_it_is_given_with_all_of_its_files(run, ollama, tmp_path):
     folder = tmp_path / "hub"
     (folder / "1_Pooling").mkdir(parents=True)

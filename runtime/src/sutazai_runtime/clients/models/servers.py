@@ -17,22 +17,48 @@ from sutazai_runtime.core.errors import InvalidRequest, Refused, TooLong, Unavai
 KNOWN_SECONDS = 2.0
 REST_SECONDS = 10.0
 TOO_LONG = "exceeds the context length"
+# By Ollama, llama-server, and vLLM or OpenAI.
+OVERFLOW = (TOO_LONG, "exceeds the available context size", "maximum context length", "context_length_exceeded")
+# Ollama's and llama-server's errors, some with status 500, for a schema that gives no grammar.
+INVALID_SCHEMA = ("invalid JSON schema", "vocabulary required for format", "JSON schema conversion failed")
+INVALID_IMAGE = ("failed to process inputs", "only supports one image", "image: unknown format")
 # Ollama 0.17 returns these with status 400 if the configured model is wrong.
 WRONG_MODEL = ("does not support", "model is required", "cannot run this remote model")
 
 
+class NoTools(InvalidRequest):
+    """Ollama has no tool template for the model."""
+
+
+class NoEfforts(InvalidRequest):
+    """Ollama can only turn the model's reasoning on or off."""
+
+
 def error_for(status: int, text: str, path: str = "") -> Refused | Unavailable:
     """Classifies a model server's error response: the client's mistake, the platform's fault, or worth a retry."""
-    if TOO_LONG in text or "exceeds maximum context length" in text:
-        return TooLong("the prompt exceeds the model's context length. Send a shorter prompt")
+    if any(phrase in text for phrase in OVERFLOW):
+        # LangChain and LiteLLM recognize this error by the words "prompt is too long".
+        return TooLong("the prompt is too long: it exceeds the model's context length. Send a shorter prompt")
+    if any(phrase in text for phrase in INVALID_SCHEMA):
+        return InvalidRequest("the model server cannot use the JSON Schema of a tool or of the output")
+    if any(phrase in text for phrase in INVALID_IMAGE):
+        return InvalidRequest("the model cannot read the images")
+    if "does not support thinking" in text:
+        return InvalidRequest("the model cannot reason. Omit the reasoning effort")
+    if "does not support tools" in text:
+        return NoTools("the model's template does not support tools")
+    if "think value" in text:
+        return NoEfforts("the model has no levels of reasoning effort")
     # Ollama reports a prompt without any token with status 500.
     if "no input provided" in text:
         return InvalidRequest("the prompt has no text that the model can read")
-    message = f"the model server returned {status}: {text[:200]}"
+    # Clients see the message, and the text of a 401 can quote the API key.
+    message = f"the model server returned {status}: {'the API key is invalid' if status == 401 else text[:200]}"
     if status in (408, 429) or status >= 500:
         return Unavailable(message)
     # /api/embed also returns 400 when the model's process crashes.
     ours = any(phrase in text for phrase in WRONG_MODEL) or (path, status) == ("/api/embed", 400)
+    ours = ours and not path.endswith(("/completions", "/embeddings"))  # those are not Ollama's paths
     return InvalidRequest(message) if status in (400, 413, 422) and not ours else Refused(message)
 
 

@@ -1,0 +1,139 @@
+"""Runs a chat as a task and follows its output. Each route that generates text only adds its own format."""
+
+from __future__ import annotations
+
+import json
+import time
+import uuid
+from collections.abc import AsyncIterator, Iterable, Mapping
+from http import HTTPStatus
+from typing import Any, Protocol
+
+from fastapi import Request
+from fastapi.responses import JSONResponse, Response, StreamingResponse
+
+from sutazai_runtime.agent.handling import Problem, outcome_of, submit, take
+from sutazai_runtime.agent.idempotency import LAST_EVENT, Place, Reader, identified, occasion_of
+from sutazai_runtime.agent.model_api.fields import DEFAULT_MODEL, GenerationBody
+from sutazai_runtime.agent.model_api.models import model_for
+from sutazai_runtime.agent.model_api.submission import answered, repetition_headers, whose
+from sutazai_runtime.agent.parsing import edge_request_id, validated
+from sutazai_runtime.agent.service import Answer, Service
+from sutazai_runtime.agent.settings import AgentSettings
+from sutazai_runtime.clients.streaming import Diverged
+from sutazai_runtime.schemas.chat import ChatRequest
+from sutazai_runtime.schemas.messages import Chat, ToolCall
+
+# Proxies close a connection that is silent for a minute.
+COMMENT_SECONDS = 10.0
+# A task needs a prompt, which is the text of the last message.
+NO_TEXT = "(no text)"
+# The order of the options is part of a task's digest.
+FIRST_OPTIONS = ("temperature", "top_p", "seed", "stop")
+
+
+class Format(Protocol):
+    """A route's response body, and the server-sent events of its stream."""
+
+    def whole(self, answer: Answer) -> Mapping[str, Any]: ...
+
+    def start(self, event_id: str) -> Iterable[str]: ...
+
+    def text(self, text: str, event_id: str) -> Iterable[str]: ...
+
+    def end(self, answer: Answer, event_id: str, repeated: bool) -> Iterable[str]:
+        """`repeated`: whether the client already has the reasoning and the tool calls."""
+
+    def error(self, problem: Problem) -> Iterable[str]: ...
+
+
+def event(data: Mapping[str, Any]) -> str:
+    return f"data: {json.dumps(data)}\n\n"
+
+
+def tool_calls_of(task_id: uuid.UUID, answer: Answer) -> list[ToolCall]:
+    """The IDs are the same on every agent and for every attempt."""
+    return [
+        ToolCall(id=f"call_{uuid.uuid5(task_id, str(number)).hex[:24]}", **call)
+        for number, call in enumerate(answer.get("tool_calls", ()))
+    ]
+
+
+class Generation:
+    """Raises Problem for an invalid request."""
+
+    def __init__(self, request: Request, body: GenerationBody, chat: Chat, settings: AgentSettings) -> None:
+        headers = repetition_headers(request)
+        self._resumed = Place.of(headers)
+        occasion = self._resumed.occasion if self._resumed else occasion_of(headers, edge_request_id(request))
+        owner = whose(request)
+        model = model_for(settings.models, body.model, "chat")
+        if not model.images and any(message.images for message in chat.messages):
+            raise Problem(HTTPStatus.BAD_REQUEST, f"the model '{model.name}' does not accept images", param="model")
+        options = {name: chat.options[name] for name in FIRST_OPTIONS if name in chat.options}
+        # A worker that replaces a failed one has to choose the same words.
+        options.setdefault("seed", occasion.int % 2**31)
+        name = "" if body.model == DEFAULT_MODEL else model.name
+        chat = chat.model_copy(update={"model": name, "options": options | chat.options, "stream": body.stream})
+        task = validated({**owner, "prompt": chat.messages[-1].content or NO_TEXT, "chat": chat}, ChatRequest)
+        self._task, self._seconds = identified(task, occasion), settings.chat_seconds
+        self._first = Place.first(occasion, self._task)
+        if self._resumed and self._resumed.task != self._first.task:
+            raise Problem(
+                HTTPStatus.BAD_REQUEST, f"{LAST_EVENT} belongs to a different request. Resend the original request"
+            )
+        self.task_id, self.model = uuid.UUID(str(self._task.task_id)), model.name
+
+    async def respond(self, service: Service, output: Format) -> Response:
+        if not self._task.chat.stream:
+            outcome = await submit(service, self._task, self._seconds)
+            return JSONResponse(output.whole(answered(outcome, self._seconds)))
+        if not (self._resumed and service.keeps_tasks):
+            await take(service, self._task)
+        events = self._events(service, output)
+        # Waits for the first output, so that an early error gets its own status.
+        first = await anext(events)
+
+        async def stream() -> AsyncIterator[str]:
+            yield first
+            async for each in events:
+                yield each
+
+        headers = {"Cache-Control": "no-cache", "X-Accel-Buffering": "no"}
+        return StreamingResponse(stream(), media_type="text/event-stream", headers=headers)
+
+    async def _events(self, service: Service, output: Format) -> AsyncIterator[str]:
+        """Raises Problem only before the first event. Later, an error is the last event."""
+        reader = Reader(self._resumed or self._first)
+        unsent = "".join(output.start(str(reader.place)))
+        if self._resumed:
+            yield unsent
+            unsent = ""
+        try:
+            async for text in self._output(service, output, reader):
+                yield unsent + text
+                unsent = ""
+        except Diverged as error:
+            yield unsent + "".join(output.error(Problem(HTTPStatus.BAD_GATEWAY, str(error), code="answer_changed")))
+        except Problem as problem:
+            if unsent:
+                raise
+            yield "".join(output.error(problem))
+
+    async def _output(self, service: Service, output: Format, reader: Reader) -> AsyncIterator[str]:
+        task_id, sent_at, result = str(self.task_id), time.monotonic(), None
+        async for found in service.follow(task_id, self._task, self._seconds):
+            if not isinstance(found, str):
+                result = found
+            elif text := reader.unread(found):
+                yield "".join(output.text(text, str(reader.place)))
+                sent_at = time.monotonic()
+            elif time.monotonic() - sent_at > COMMENT_SECONDS:
+                yield ": wait\n\n"
+                sent_at = time.monotonic()
+        answer = answered(outcome_of(task_id, self._task, result), self._seconds)
+        # These count as more text, so that a client that resumes after them does not get them twice.
+        rest = [answer[key] for key in ("reasoning", "tool_calls") if key in answer]
+        repeated = bool(rest) and not reader.unread(json.dumps(rest, sort_keys=True))
+        reader.require_same()
+        yield "".join(output.end(answer, str(reader.place), repeated))

@@ -1,0 +1,66 @@
+"""Adds the OpenAI-compatible routes to the agent."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, TypeVar
+
+from fastapi import FastAPI, Request
+from fastapi.responses import Response
+
+from sutazai_runtime.agent.body import body_of
+from sutazai_runtime.agent.handling import Problem
+from sutazai_runtime.agent.model_api.chat import ChatCompletion, ChatFormat
+from sutazai_runtime.agent.model_api.chat_body import ChatBody
+from sutazai_runtime.agent.model_api.completions import Completion, CompletionBody, CompletionFormat
+from sutazai_runtime.agent.model_api.embeddings import EmbeddingBody, add_embeddings
+from sutazai_runtime.agent.model_api.errors import refusal
+from sutazai_runtime.agent.model_api.fields import Body
+from sutazai_runtime.agent.model_api.generation import Format, Generation
+from sutazai_runtime.agent.model_api.models import add_models
+from sutazai_runtime.agent.model_api.responses import ModelResponse, ResponsesFormat
+from sutazai_runtime.agent.model_api.responses_body import ResponsesBody
+from sutazai_runtime.agent.parsing import parsed
+from sutazai_runtime.agent.service import Service
+from sutazai_runtime.agent.settings import AgentSettings
+
+BODIES: dict[str, type[Body]] = {
+    "/v1/chat/completions": ChatBody,
+    "/v1/responses": ResponsesBody,
+    "/v1/completions": CompletionBody,
+    "/v1/embeddings": EmbeddingBody,
+}
+STREAM: dict[int | str, dict[str, Any]] = {200: {"content": {"text/event-stream": {"schema": {"type": "string"}}}}}
+Generating = TypeVar("Generating", ChatBody, ResponsesBody, CompletionBody)
+
+
+def add_model_api(app: FastAPI, settings: AgentSettings, service: Service) -> None:
+    async def generate(
+        request: Request, kind: type[Generating], output: Callable[[Generation, Generating], Format]
+    ) -> Response:
+        try:
+            body = parsed(await body_of(request, settings), kind, settings)
+            generation = Generation(request, body, body.chat(), settings)
+            return await generation.respond(service, output(generation, body))
+        except Problem as problem:
+            return refusal(problem)
+
+    @app.post(
+        "/v1/chat/completions", summary="Create a chat completion", response_model=ChatCompletion, responses=STREAM
+    )
+    async def post_chat(request: Request) -> Response:
+        """Compatible with the OpenAI API. With `stream`, the response is a stream of server-sent events."""
+        return await generate(request, ChatBody, ChatFormat)
+
+    @app.post("/v1/responses", summary="Create a response", response_model=ModelResponse, responses=STREAM)
+    async def post_response(request: Request) -> Response:
+        """OpenAI's Responses API without stored conversations: each request has the whole input."""
+        return await generate(request, ResponsesBody, ResponsesFormat)
+
+    @app.post("/v1/completions", summary="Continue a text", response_model=Completion, responses=STREAM)
+    async def post_completion(request: Request) -> Response:
+        """The model gets the prompt as it is, without a chat template."""
+        return await generate(request, CompletionBody, CompletionFormat)
+
+    add_models(app, settings.models)
+    add_embeddings(app, settings, service)

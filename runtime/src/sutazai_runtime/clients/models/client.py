@@ -1,0 +1,117 @@
+"""Requests to a pool of model servers. If a server is busy or fails before its response starts, the next one gets the request."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any, TypeVar
+
+import httpx
+
+from sutazai_runtime.clients.host_client import HostClient
+from sutazai_runtime.clients.memory.passages import Memory
+from sutazai_runtime.clients.models.servers import ModelServers, error_for
+from sutazai_runtime.core import tracing
+from sutazai_runtime.core.errors import InvalidRequest, Refused, Unavailable
+from sutazai_runtime.core.settings import InferenceSettings
+
+Found = TypeVar("Found")
+INCOMPLETE = "the model server closed the stream before the output was complete"
+
+
+@contextlib.contextmanager
+def parsing(text: str) -> Iterator[None]:
+    try:
+        yield
+    except (ValueError, LookupError, TypeError, AttributeError) as error:
+        raise Refused(f"the model server returned an unexpected response: {text[:200]}") from error
+
+
+def lines_of(response: httpx.Response) -> Iterator[str]:
+    """httpx's iter_lines also splits at U+0085 and U+2028, which a model can generate."""
+    rest = ""
+    for text in response.iter_text():
+        *lines, rest = (rest + text).split("\n")
+        yield from lines
+    if rest:
+        yield rest
+
+
+def stream_error(error: object) -> Refused | Unavailable:
+    """For an error in a response that has the status 200."""
+    found = error_for(500, str(error))
+    return found if isinstance(found, Refused) else Unavailable(f"the model server reported an error: {error}")
+
+
+def checked_vectors(vectors: list[list[float]], dimensions: int) -> list[list[float]]:
+    """Servers ignore a size that the model cannot provide."""
+    if dimensions and vectors and len(vectors[0]) != dimensions:
+        raise InvalidRequest(f"dimensions is {dimensions}, but the model server returns {len(vectors[0])}")
+    return vectors
+
+
+class ModelClient:
+    #: The start of each request's path.
+    _prefix = ""
+
+    def __init__(self, settings: InferenceSettings, memory: Memory | None = None) -> None:
+        self.model, self._url, self.memory = settings.model, httpx.URL(settings.url), memory
+        self.embedding_model = settings.embedding_model or settings.model
+        self._settings = settings
+        self._servers = ModelServers(settings.url)
+        self._client = HostClient(settings, settings.url.startswith("https:"))
+
+    def _authorization(self) -> dict[str, str]:
+        """The file is read for each request, so that a new key needs no restart."""
+        file = self._settings.api_key_file
+        return {"Authorization": f"Bearer {file.read_text(encoding='utf-8').strip()}"} if file else {}
+
+    def _read(self, path: str, body: Mapping[str, Any], found: Callable[[Any], Found]) -> Found:
+        """What is looked for in an answer that comes as a whole."""
+        with self._asked(path, body) as answer:
+            text = answer.read().decode(errors="replace")
+            with parsing(text):
+                return found(json.loads(text))
+
+    @contextlib.contextmanager
+    def _asked(self, path: str, body: Mapping[str, Any]) -> Iterator[httpx.Response]:
+        """A good answer, which isn't read yet."""
+        try:
+            with contextlib.ExitStack() as stack:
+                yield self._answer(stack, path, body)
+        except (httpx.HTTPError, OSError) as error:
+            raise Unavailable(f"the model server at {self._url} is unreachable: {error!r}") from error
+
+    def _answer(self, stack: contextlib.ExitStack, path: str, body: Mapping[str, Any]) -> httpx.Response:
+        """Of the first server that takes it. Closed with the stack."""
+        api = self._client.current()
+        tried: list[str] = []
+        problem: Exception = Unavailable(f"no model server found at {self._url.host}")
+        while (address := self._servers.next(tried)) is not None:
+            tried.append(address)
+            request = api.build_request(
+                "POST",
+                self._url.copy_with(host=address, path=self._prefix + path),
+                json=body,
+                headers={"Host": self._url.netloc.decode(), **self._authorization(), **tracing.passed_on()},
+                extensions={"sni_hostname": self._url.host},
+            )
+            with contextlib.ExitStack() as attempt:
+                attempt.enter_context(self._servers.asking(address))
+                try:
+                    answer = api.send(request, stream=True)
+                except httpx.ReadTimeout:
+                    raise  # it has the question, and time is up
+                except httpx.TransportError as error:
+                    self._servers.rest(address)
+                    problem = error
+                    continue
+                attempt.callback(answer.close)
+                if answer.status_code == 200:
+                    stack.push(attempt.pop_all())
+                    return answer
+                problem = error_for(answer.status_code, answer.read().decode(errors="replace"), path)
+                if isinstance(problem, Refused):
+                    raise problem
+        raise problem

@@ -1,0 +1,107 @@
+"""The backend for Ollama's own API. Its /v1 API would drop the oldest messages of a long conversation without an error."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Sequence
+from typing import Any
+
+from sutazai_runtime.clients.models import tool_grammar
+from sutazai_runtime.clients.models.client import (
+    INCOMPLETE,
+    ModelClient,
+    checked_vectors,
+    lines_of,
+    parsing,
+    stream_error,
+)
+from sutazai_runtime.clients.models.ollama_request import chat_fields
+from sutazai_runtime.clients.models.servers import NoEfforts, NoTools
+from sutazai_runtime.core.errors import Refused, Unavailable
+from sutazai_runtime.schemas.chat import Output
+from sutazai_runtime.schemas.messages import Chat
+from sutazai_runtime.schemas.task import TaskRequest
+
+# Otherwise Ollama leaves out what doesn't fit into the context, and answers as if it had read it all.
+WHOLE = {"truncate": False}
+# Ollama ends a stream without `done` after this many equal tokens.
+REPEATED_TOKENS = 31
+
+
+def _checked(output: Output, chat: Chat) -> Output:
+    """Ollama applies no format if a reasoning model skips its reasoning."""
+    if chat.output_schema is not None and output.finish_reason == "stop" and "stop" not in chat.options:
+        try:
+            json.loads(output.text, strict=False)
+        except ValueError as error:
+            raise Refused(tool_grammar.NOT_ENFORCED) from error
+    return output
+
+
+class HttpBackend(ModelClient):
+    name = "http"
+
+    def generate(self, request: TaskRequest) -> str:
+        body = {"model": self.model, "prompt": request.prompt, "stream": False, **WHOLE}
+        return self._read("/api/generate", body, lambda said: str(said["response"]))
+
+    def chat(self, chat: Chat, tell: Callable[[str], None]) -> dict[str, Any]:
+        # Ollama cannot force a call, and a format would prevent every call.
+        if not (chat.tools and (chat.must_call_tool or chat.output_schema is not None)):
+            try:
+                return _checked(self._generate(chat, tell), chat).result(chat)
+            except NoTools:
+                pass  # reported before any output
+        output = self._generate(tool_grammar.constrained(chat), lambda _text: None)
+        return tool_grammar.decoded(output, chat).result(chat)
+
+    def embed(self, texts: Sequence[str], model: str = "", dimensions: int = 0) -> tuple[list[list[float]], int]:
+        def found(said: Any) -> tuple[list[list[float]], int]:
+            vectors = [[float(number) for number in vector] for vector in said["embeddings"]]
+            return checked_vectors(vectors, dimensions), int(said.get("prompt_eval_count", 0))
+
+        body = {"model": model or self.embedding_model, "input": list(texts)}
+        return self._read("/api/embed", body | ({"dimensions": dimensions} if dimensions else {}), found)
+
+    def _generate(self, chat: Chat, tell: Callable[[str], None]) -> Output:
+        body = {
+            "model": chat.model or self.model,
+            "options": {"num_predict": self._settings.default_max_tokens, **chat.options},
+            "stream": True,
+            "shift": False,  # a full context ends the output, instead of dropping the start of the prompt
+            **WHOLE,
+        }
+        if chat.raw:
+            return self._stream("/api/generate", body | {"prompt": chat.messages[0].content, "raw": True}, tell)
+        body |= chat_fields(chat)
+        try:
+            return self._stream("/api/chat", body, tell)
+        except NoEfforts:
+            return self._stream("/api/chat", body | {"think": True}, tell)
+
+    def _stream(self, path: str, body: dict[str, Any], tell: Callable[[str], None]) -> Output:
+        output, tokens = Output(), list[str]()
+        with self._asked(path, body) as response:
+            for line in lines_of(response):
+                with parsing(line):
+                    part = json.loads(line)
+                    if "error" in part:
+                        raise stream_error(part["error"])
+                    message = part["message"] if "messages" in body else {**part, "content": part["response"]}
+                    text, reasoning = str(message["content"]), str(message.get("thinking", ""))
+                    for call in message.get("tool_calls", ()):
+                        arguments = json.dumps(call["function"].get("arguments") or {}, ensure_ascii=False)
+                        output.tool_calls.append({"name": str(call["function"]["name"]), "arguments": arguments})
+                output.text += text
+                output.reasoning += reasoning
+                tokens.append((text + reasoning).strip())
+                tell(text)
+                if part.get("done"):
+                    output.finish_reason = part.get("done_reason") or "stop"
+                    output.tokens = (part.get("prompt_eval_count", 0), part.get("eval_count", 0))
+                    return output
+        if len(tokens) < REPEATED_TOKENS or len(set(tokens[-REPEATED_TOKENS:])) > 1:
+            raise Unavailable(INCOMPLETE)
+        # A retry has the same seed, and would end at the same place.
+        output.finish_reason, output.tokens = "length", (0, len(tokens))
+        return output
