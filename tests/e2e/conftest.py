@@ -17,6 +17,8 @@ from pathlib import Path
 import pytest
 import testinfra
 
+from tests.e2e.ledger import Edge
+
 CHECKOUT = Path(__file__).resolve().parents[2]
 PKI = "/etc/sutazai/pki"
 # Clients, management, metrics, the cluster; and for as long as a command of `rabbitmqctl` runs, one of eleven, by which other nodes answer it.
@@ -184,6 +186,12 @@ def get_platform(config) -> Platform:
 @pytest.fixture(scope="session")
 def platform(request) -> Platform:
     return get_platform(request.config)
+
+
+@pytest.fixture
+def edge(platform, member) -> Edge:
+    ca_file = f"{member.variables['platform_state_directory']}/pki/ca.crt"
+    return Edge(member.variables["platform_vip"], ca_file, platform.secret("gateway_api_key"), timeout_seconds=120)
 
 
 def pytest_generate_tests(metafunc):

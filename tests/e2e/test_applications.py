@@ -25,12 +25,6 @@ with socket.create_connection(("redis", 6379), 45) as connection:
 """
 
 
-@pytest.fixture
-def edge(platform, member) -> Edge:
-    ca_file = f"{member.variables['platform_state_directory']}/pki/ca.crt"
-    return Edge(member.variables["platform_vip"], ca_file, platform.secret("gateway_api_key"), timeout_seconds=120)
-
-
 def get(edge: Edge, path: str, **headers: str):
     status, body = edge.request("GET", f"/apps/{path}", **headers)
     assert status == 200, body

@@ -6,10 +6,8 @@ import json
 
 import pytest
 
-from tests.e2e.test_applications import edge
 from tests.e2e.test_ollama import MODEL
 
-__all__ = ["edge"]
 pytestmark = pytest.mark.hosts("ollama")
 
 SCHEMA = {
