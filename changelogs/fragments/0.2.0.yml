@@ -90,6 +90,7 @@ bugfixes:
   - drift, export - no longer report Redis's metrics user and the bindings of Celery's delayed delivery as differences.
   - runtime - with Redis Cluster, a result key of the wrong type no longer stalls all partitions of a worker.
   - pgbouncer - clients with ``target_session_attrs=read-write`` accept a new leader after its promotion.
+  - pgbackrest - with two repository hosts, verification no longer times out when both test WAL archiving at the same moment.
   - pgbackrest - a manual backup waits for a running backup instead of failing.
   - preflight - rejects inventory sources that Ansible cannot parse, port conflicts, overlapping Docker address pools and insufficient memory.
   - base - cloud-init no longer overwrites ``/etc/hosts``, and the platform's services ignore proxy variables in systemd's environment.

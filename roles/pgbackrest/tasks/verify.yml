@@ -10,6 +10,7 @@
     max_age_hours: "{{ pgbackrest_max_age_hours if __pgbackrest_is_repository else 0 }}"
     check: "{{ __pgbackrest_is_repository }}"
   register: __pgbackrest_health
+  throttle: 1 # with two checks at once, one can find no WAL left to switch, and waits for a segment that stays open
 
 # In check mode on fresh hosts there is nothing to judge. That a first backup is being taken, its host alone knows.
 - name: Fail if the backups or WAL archiving are unhealthy
