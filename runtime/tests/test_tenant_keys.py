@@ -65,7 +65,8 @@ class Client:
         """The streamed texts, and the error if there is one."""
         headers = {CONSUMER: f"test;{tenant}", "Idempotency-Key": "order-1"}
         body = {"messages": MESSAGES, "stream": True}
-        events = chunks((await self.http.post("/v1/chat/completions", json=body, headers=headers)).text)
+        response = await self.http.post("/v1/chat/completions", json=body, headers=headers)
+        events = chunks(response.text) if response.is_success else [response.json()]
         return [text for text in map(said, events) if text], events[-1].get("error")
 
 
