@@ -6,6 +6,7 @@ import os
 import shutil
 import time
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor, wait
 from typing import Any
 
 import pytest
@@ -52,6 +53,15 @@ def start(host: Host, signal: str, **settings: str) -> None:
     pg_ctl(host, "start")
 
 
+def back_up(repository: Host, leader: Host, *options: str) -> None:
+    """The leader skips a repository that was slow or had no stanza yet. As its timer would, this copies the missed segments."""
+    with ThreadPoolExecutor(1) as pool:
+        backup = pool.submit(repository.run, *options, "backup")
+        while not wait([backup], timeout=5).done:
+            leader.call("fill", STANZA)
+        backup.result()
+
+
 def labels(host: Host) -> list[str]:
     """The backups in a host's own repository."""
     found = run_module("pgbackrest_info", {"stanza": STANZA, "config": str(host.repository_configuration)})
@@ -68,6 +78,7 @@ def test_a_trial_grows_and_survives_the_loss_of_its_first_host(hosts: Hosts, mon
     of_the_trial = labels(first)
     assert [backup["label"] for backup in run_module("pgbackrest_info", {"stanza": STANZA})["backups"]] == of_the_trial
 
+    hosts.until("SELECT count(*) = 0 FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'")
     # Two members keep a repository, one doesn't, and one repository is on a host of its own.
     hosts.arrange([MEMBER, SECOND, THIRD], [MEMBER, SECOND, "backup-1"])
     _first, second, third = hosts.members
@@ -80,7 +91,7 @@ def test_a_trial_grows_and_survives_the_loss_of_its_first_host(hosts: Hosts, mon
     start(
         second, "standby", primary_conninfo=primary, restore_command=f'{PYTHON} {second.program} get {STANZA} %f "%p"'
     )
-    second.run("--type=full", "--backup-standby", "backup")
+    back_up(second, first, "--type=full", "--backup-standby")
     assert labels(first) == of_the_trial
     assert len(labels(second)) == 1
     hosts.sql("INSERT INTO written VALUES ('grown')")
