@@ -26,7 +26,8 @@ description:
   - >-
     V(compare), V(switch) in both directions, and V(retire) first take an inventory of both servers and compare every row. They fail if an object
     is neither replicated nor listed in O(leave). The rollback of V(copy) compares the rows before it empties the new tables.
-  - V(reserve) creates the reverse replication slot ahead of V(switch). With several databases, run it for each before the first cutover.
+  - V(reserve) creates the reverse replication slot ahead of V(switch). Patroni restarts the standbys to copy the slot, and commits wait meanwhile.
+    Run it for each database, and wait until the standbys have the slots in RV(reserved), before the first cutover.
   - V(report) returns the inventory. V(release) adds new tables, columns and partitions to the direction that replicates now, and copies their rows.
   - >-
     V(force) makes the old server writable while the new server is down. Changes that were not replicated are missing there. A later rollback of
@@ -218,6 +219,11 @@ says:
 inventory:
   description: The objects of the old server, each with C(kind), C(name), C(status) and C(reason). The status is V(moved), V(left) or V(blocking).
   returned: for O(step=report)
+  type: list
+  elements: dict
+reserved:
+  description: The copies of the slot that Patroni will make, each with the names C(slot) and C(standby) in Base64.
+  returned: for O(step=reserve), before the cutover
   type: list
   elements: dict
 switched:

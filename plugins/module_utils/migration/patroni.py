@@ -38,10 +38,14 @@ class Slots:
     def let_go(self, name: str) -> None:
         self._ask(f"remove the permanent slot {name}", "/config", "PATCH", {"slots": {name: None}})
 
-    def wait_for_standbys(self, leader: Session) -> None:
-        """Patroni restarts them to give them a slot, and no commit ends meanwhile. That has to be over before clients write here."""
+    def standbys(self) -> list[str]:
+        """The members to which Patroni copies each permanent slot."""
         members = self._ask("list the cluster members", "/cluster", "GET", None).get("members", [])
-        wanted = {member["name"] for member in members if gets_slots(member)}
+        return [member["name"] for member in members if gets_slots(member)]
+
+    def wait_for_standbys(self, leader: Session) -> None:
+        """Waits until each standby streams and has a logical slot. The leader cannot see which slot, so the playbook checks that on the standbys."""
+        wanted = set(self.standbys())
         until = time.monotonic() + WAIT_SECONDS
         while missing := wanted - {name for (name,) in leader.rows(STANDBYS_WITH_SLOT)}:
             if time.monotonic() >= until:

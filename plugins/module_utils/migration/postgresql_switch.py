@@ -6,6 +6,7 @@ from __future__ import annotations
 import contextlib
 import secrets
 import time
+from base64 import b64encode
 from collections.abc import Sequence
 from typing import Any
 
@@ -191,11 +192,15 @@ class Switch:
             require_copy(target, self.now)
             try:
                 self.prepare(source, target)
-                self.create_lasting_slot(target)
+                self.slots.keep(self.then.name)
+                self.create_slot(target)
+                standbys = self.slots.standbys()
             except Exception:
                 self.drop(self.then)
                 raise
-        return {"changed": True, "done": True}
+        # Ansible masks passwords in results, so the password "postgres" would corrupt the name "postgresql-2".
+        slot_name, *names = (b64encode(name.encode()).decode() for name in (self.then.name, *standbys))
+        return {"changed": True, "done": True, "reserved": [{"slot": slot_name, "standby": name} for name in names]}
 
     def unrehearse(self) -> dict[str, Any]:
         """Removes what a killed rehearsal has left."""

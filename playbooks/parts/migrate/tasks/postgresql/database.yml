@@ -43,6 +43,7 @@
           done: "{{ __migration_result.done and (__own.done or __call.check) }}"
           says: "{{ __migration_result.says + [__prefix] | product(__own.says) | map('join') | list }}"
           evidence: "{{ __migration_result.evidence | combine({__migration_postgresql_database.name: __own.evidence} if __several else __own.evidence) }}"
+          reserved: "{{ __migration_result.reserved + __own.reserved | default([]) }}"
           inventory: >-
             {%- set found = [] -%}
             {%- for entry in __own.inventory | default([]) -%}

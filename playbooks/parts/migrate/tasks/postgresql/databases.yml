@@ -29,7 +29,7 @@
 
 - name: Reset the result of the PostgreSQL step
   ansible.builtin.set_fact:
-    __migration_result: {done: true, says: [], evidence: {}, inventory: []}
+    __migration_result: {done: true, says: [], evidence: {}, inventory: [], reserved: []}
 
 - name: Run the PostgreSQL step for each database
   ansible.builtin.include_tasks: database.yml

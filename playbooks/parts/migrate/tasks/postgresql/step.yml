@@ -1,10 +1,10 @@
 ---
 # The playbook has run check.yml for all databases before a switch or a retirement starts.
 - name: Create the reverse replication slots of all databases before the first cutover
-  ansible.builtin.include_tasks: databases.yml
-  vars:
-    __migration_postgresql_call: {step: reserve, back: false, check: false}
-  when: migration_step.name == 'switch' and not __migration_back and __migration_postgresql_databases | length > 1
+  ansible.builtin.include_tasks: reserve.yml
+  when:
+    - migration_step.name == 'switch' and not __migration_back
+    - patroni_rest_password is defined or __migration_postgresql_databases | length > 1
 
 - name: Run or roll back step {{ migration_step.id }}
   ansible.builtin.include_tasks: databases.yml

@@ -61,6 +61,7 @@ def test_standbys_that_may_take_over_have_to_have_the_slot(monkeypatch: pytest.M
     monkeypatch.setattr(patroni.Rest, "ask", lambda *_given: ({"members": members}, ""))
     answers = [[("two",)], [("two",), ("three",)]]
     slots = patroni.Slots(PATRONI, "application")
+    assert slots.standbys() == ["two", "three"]
     slots.wait_for_standbys(SimpleNamespace(rows=lambda _query: answers.pop(0)))
     assert not answers
     monkeypatch.setattr(patroni, "WAIT_SECONDS", 0)
