@@ -81,7 +81,7 @@
           when: not ansible_check_mode
         - name: Install or remove the replication checks for Prometheus
           ansible.builtin.include_tasks: migrate/tasks/watch.yml
-          when: groups['prometheus'] | default([]) | length > 0 and not ansible_check_mode
+          when: groups['monitoring'] | default([]) | length > 0 and not ansible_check_mode
         - name: Fail if the audit trail was modified
           ansible.builtin.assert:
             that: __migration_end.trail_problems | length == 0

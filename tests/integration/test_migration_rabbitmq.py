@@ -8,6 +8,7 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import subprocess
 import sys
 import threading
 import time
@@ -296,6 +297,29 @@ def test_a_forced_rollback_keeps_returning_shovels_from_taking_messages(case: Ca
     with mock.patch.object(Broker, "bind", bind_late):
         case.run("release")
     assert {body for *_, body in new.take("orders")} == {b"0", b"1", b"2", b"3"}
+
+
+def test_the_replication_check_fails_while_a_shovel_cannot_connect(case: Case) -> None:
+    def check() -> subprocess.CompletedProcess[str]:
+        script = (ROOT / "playbooks/parts/migrate/tasks/watch/rabbitmq.sh").read_text(encoding="utf-8")
+        node = case.new.node  # it is not a systemd unit
+        return subprocess.run(
+            ["sh", "-c", f"systemctl() {{ true; }}\n{script}"],
+            env=node.environment(),
+            user="rabbitmq",
+            cwd=node.directory,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+
+    case.old.channel.queue_declare("orders", durable=True)
+    case.run("switch")
+    eventually(lambda: check().returncode == 0)
+    case.run("force", new=None)
+    eventually(lambda: "sutazai-migration-orders" in check().stderr)
+    assert check().returncode == 1
+    case.run("-switch")
 
 
 def test_a_stalled_shovel_fails_the_switch(case: Case) -> None:

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from ansible_collections.sutazai.platform.plugins.module_utils.common import components
 
-from tests.quality.project import CHECKOUT, ROLES
+from tests.quality.project import CHECKOUT, ROLES, ansible_files, text_of
 from tests.quality.tree import Tree
 
 
@@ -20,6 +20,15 @@ def test_a_role_is_in_the_table_once():
     table = components.table()
     listed = [role.name for component in table.components for role in component.roles] + list(table.included)
     assert len(listed) == len(set(listed))
+
+
+def test_tasks_read_only_groups_that_can_exist():
+    """A misspelled group is empty, so its tasks are skipped without an error."""
+    temporary = (".*_restart_(needed|leader)", "rolling_reboot_.*", "scale_(new|existing)", "status_up_.*")
+    known = re.compile("|".join([*components.group_roles(), "clients", "legacy_.*", *temporary]))
+    read = {(name, group) for name in ansible_files() for group in re.findall(r"groups\['(\w+)'\]", text_of(name))}
+    assert read
+    assert sorted((name, group) for name, group in read if not known.fullmatch(group)) == []
 
 
 def test_the_units_that_a_role_writes_are_those_whose_journals_are_read():

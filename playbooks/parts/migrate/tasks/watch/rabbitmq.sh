@@ -5,7 +5,7 @@ set -eu
 systemctl is-active --quiet rabbitmq-server || exit 0
 stalled=$(/usr/lib/rabbitmq/bin/rabbitmqctl eval '
     Stalled = fun({running, Details}) -> proplists:get_value(blocked_status, Details) =:= blocked; (_) -> true end,
-    [Shovel || Status <- rabbit_shovel_status:report(), {_, <<"sutazai-migration-", _/binary>>} = Shovel <- [element(1, Status)],
+    [Shovel || Status <- rabbit_shovel_status:status(), {_, <<"sutazai-migration-", _/binary>>} = Shovel <- [element(1, Status)],
                Stalled(element(3, Status))].')
 [ "$stalled" = "[]" ] || {
     echo "These shovels do not forward messages: $stalled. See the RabbitMQ log." >&2
