@@ -21,7 +21,7 @@
 
     - name: Reset the list of failed components
       ansible.builtin.set_fact:
-        __migration_failures: []
+        __migration_failures: {}
 
     # The stores are writable before the traffic returns to the old agents.
     - name: Force the rollback of each component
@@ -35,7 +35,9 @@
       ansible.builtin.assert:
         that: __migration_failures | length == 0
         quiet: true
-        fail_msg: "{{ __migration_failures | join(' ') }}"
+        fail_msg: >-
+          {{ __migration_failures.items() | map('join', ' was not rolled back: ') | join(' ') }}
+          {{ 'No other component was rolled back. To do that anyway, name them with -e migration_only.' if 'postgresql' in __migration_failures else '' }}
 
     - name: Fail unless the forced rollback was confirmed
       ansible.builtin.assert:
@@ -45,4 +47,6 @@
 
     - name: Print the next step
       ansible.builtin.debug:
-        msg: Keep clients away from the new platform. When it is up again, run rollback.yml, which fences it and reports what only it has.
+        msg: >-
+          Keep clients away from the new platform. When it is up again, run rollback.yml -e migration_back_to=1. It fences the new platform, returns
+          its messages, and reports the data that only it has.

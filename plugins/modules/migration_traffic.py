@@ -22,6 +22,10 @@ options:
   otherwise:
     description: Percentage to roll back to if the comparison fails. If omitted, O(share) is set without a comparison.
     type: int
+  lower_only:
+    description: Without O(otherwise), keep a percentage that is already below O(share). A rollback must not route more callers to the new platform.
+    type: bool
+    default: false
   quiet_seconds:
     description: >-
       Fail if the old address received a request within this many seconds before the call. Mutually exclusive with
@@ -199,8 +203,10 @@ class Watch:
 
 
 def move(share: Share, given: dict[str, Any], check: bool) -> dict[str, Any]:
-    told: dict[str, Any] = {"done": True, "says": [], "evidence": {"share": given["share"]}}
     before, compared = share.now(), given["otherwise"] is not None
+    if given["lower_only"] and not compared:
+        given = {**given, "share": min(before, given["share"])}
+    told: dict[str, Any] = {"done": True, "says": [], "evidence": {"share": given["share"]}}
     # One who repeats a step that went well doesn't take callers away from the new platform.
     changed = before < given["share"] if compared else before != given["share"]
     if changed and not check:
@@ -239,6 +245,7 @@ def main() -> None:
         argument_spec={
             "share": {"type": "int"},
             "otherwise": {"type": "int"},
+            "lower_only": {"type": "bool", "default": False},
             "quiet_seconds": {"type": "int"},
             "map_file": {"type": "path", "default": "/etc/sutazai-old-address/share.map"},
             "socket": {"type": "path", "default": "/run/sutazai-old-address/admin.sock"},

@@ -218,6 +218,18 @@ def test_a_company_moves_over_and_back_while_clients_write(move: Move) -> None:
         code, said = move.run("force_rollback")
         assert code != 0
         assert "Nothing was changed" in said, said[-4000:]
+        gateway = move.directory / "gateway.json"
+        gateway.write_text(json.dumps({"legacy_gateway": {"hosts": {"old-1": {"ansible_connection": "local"}}}}))
+        code, said = move.run(
+            "force_rollback",
+            f"--inventory={gateway}",
+            migration_force_confirm=True,
+            migration_postgresql_database="missing",
+        )
+        assert code != 0
+        assert "postgresql was not rolled back" in said, said[-4000:]
+        assert "No other component was rolled back" in said
+        assert "traffic weight" not in said
         databases.ask(databases.old, f"ALTER SUBSCRIPTION {subscription} ENABLE")
         promised = [client.acknowledged for client in clients]
         code, said = move.run("finish")

@@ -221,6 +221,14 @@ def test_the_new_platform_has_to_do_as_well(address: Address) -> None:
     assert "the comparison had no result" in lonely["msg"]
 
 
+def test_a_rollback_never_raises_the_share(address: Address) -> None:
+    address.module(share=100)
+    assert address.module(share=50, lower_only=True)["changed"]
+    address.module(share=0)  # a forced rollback
+    assert not address.module(share=25, lower_only=True)["changed"]
+    assert (address.directory / "share.map").read_text() == "share 0\n"
+
+
 def test_without_the_new_platform_everybody_has_the_old_one(address: Address) -> None:
     address.module(share=100)
     assert address.ask() == "new"

@@ -376,7 +376,8 @@ class Move:
                 says.append(f"The shovels can no longer read from the virtual host {old.vhost!r}.")
         says.append(
             f"Messages that wait on the new cluster are missing on the old broker. These queues may be affected: {some(queues, 50)}. "
-            "Move all clients to the old broker. When the new cluster is back, rollback.yml shovels the missing messages back."
+            "Move all clients to the old broker. When the new cluster is back, rollback.yml -e migration_back_to=1 "
+            "shovels the missing messages back."
         )
         return {"says": says, "evidence": {"queues": queues}}
 

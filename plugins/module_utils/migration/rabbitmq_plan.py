@@ -210,9 +210,10 @@ class Planner:
                 self.add(found.back, "queue", name, "blocking", reason)
         on_old = policies.with_arguments(policies.effective(self.old, queue), arguments_of(queue))
         on_new = policies.with_arguments(wanted, arguments_of(there) if there else arguments)
-        if name in found.queues and exhausts(on_new, kind, on_old):
+        exhausts_on_rollback = exhausts(on_new, kind, on_old)
+        if name in found.queues and exhausts_on_rollback:
             self.add(found.back, "queue", name, "blocking", f"{EXHAUSTED} {LEAVE}")
-        if exhausts(on_old, queue["type"], on_new, self.old.default_delivery_limit) or exhausts(on_new, kind, on_old):
+        if exhausts(on_old, queue["type"], on_new, self.old.default_delivery_limit) or exhausts_on_rollback:
             return "blocking", f"{EXHAUSTED} {LEAVE}"
         if problem := self.conflict(queue, there, classic) or self.unsupported(queue, kind, arguments, wanted):
             return "blocking", f"{problem} {LEAVE}"

@@ -99,7 +99,7 @@ def refusals(state: Mapping[str, Any], steps: Sequence[Step], phase: int, todo: 
     missing = [step for step in steps if step.phase < phase and status(state, step) != FINISHED]
     found = []
     if missing:
-        names = ", ".join(step.id for step in missing)
+        names = ", ".join(step.id for step in missing if step.phase == missing[0].phase)
         found.append(
             f"Phase {phase} cannot start, because phase {missing[0].phase} has unfinished steps ({names}). Run phase {missing[0].phase} first."
         )

@@ -1,6 +1,7 @@
 ---
-# A component that fails must not keep the others read-only.
+# A store that fails must not keep the others read-only. PostgreSQL is the exception: it refuses while the new side is up, and after finish.yml.
 - name: Force the rollback of {{ __migration_component }}
+  when: not (migration_force_confirm | default(false) | bool and 'postgresql' in __migration_failures)
   block:
     - name: Open the old side of {{ __migration_component }}
       ansible.builtin.include_tasks: "{{ __migration_component }}/force.yml"
@@ -12,4 +13,4 @@
   rescue:
     - name: Record the error of {{ __migration_component }}
       ansible.builtin.set_fact:
-        __migration_failures: "{{ __migration_failures + [__migration_component ~ ' was not rolled back: ' ~ ansible_failed_result.msg | default('')] }}"
+        __migration_failures: "{{ __migration_failures | combine({__migration_component: ansible_failed_result.msg | default('')}) }}"

@@ -1,6 +1,19 @@
 ---
-- name: Run or roll back step {{ migration_step.id }}
-  ansible.builtin.import_tasks: module.yml
+- name: Run the RabbitMQ step unless check mode lacks the old consumers
   vars:
-    __migration_rabbitmq_step: "{{ migration_step.name }}"
-    __migration_rabbitmq_undo: "{{ __migration_back }}"
+    __without_consumers: "{{ ansible_check_mode and migration_step.name == 'switch' and 'containers.stop' in __migration.due | map(attribute='id') }}"
+  block:
+    - name: Run or roll back step {{ migration_step.id }}
+      ansible.builtin.import_tasks: module.yml
+      vars:
+        __migration_rabbitmq_step: "{{ migration_step.name }}"
+        __migration_rabbitmq_undo: "{{ __migration_back }}"
+      when: not __without_consumers
+
+    - name: Report that the rollback of RabbitMQ was not checked
+      ansible.builtin.set_fact:
+        __migration_result:
+          done: false
+          says: ["RabbitMQ was not checked, because the old broker has no consumers until the rollback has started the old containers."]
+          evidence: {}
+      when: __without_consumers

@@ -20,10 +20,15 @@
   ansible.builtin.set_fact:
     __migration_result:
       done: true
-      says: "{{ [__migration_redis_says[migration_step.name]] if not __migration_back and not ansible_check_mode else [] }}"
+      says: >-
+        {{ [__migration_redis_still_copies] if __migration_back and migration_step.name == 'copy'
+           else [] if __migration_back or ansible_check_mode else [__migration_redis_says[migration_step.name]] }}
       evidence: "{{ __migration_redis_found if not __migration_back else {} }}"
   vars:
     __migration_redis_found: "{{ redis_copier_result | default({}) if migration_step.name != 'copy' else {} }}"
+    __migration_redis_still_copies: >-
+      The Redis copier keeps running, and the new Redis keeps its copy and its fence. To stop copying, run
+      `systemctl disable --now sutazai-redis-copier` on {{ __migration_copier }}, and the same for sutazai-redis-replica if it exists.
     __migration_redis_says:
       copy: Keys are copied to the new Redis as they change.
       compare: >-

@@ -2,6 +2,7 @@
 # Whether the old gateway's host can send requests to both platforms.
 - name: Check connectivity between the old and the new platform
   when: not __migration_back
+  check_mode: false
   block:
     - name: Send a test request to the old gateway
       ansible.builtin.uri:

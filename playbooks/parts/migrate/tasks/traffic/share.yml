@@ -3,6 +3,7 @@
   sutazai.platform.migration_traffic:
     share: "{{ __before if __migration_back else __to }}"
     otherwise: "{{ omit if __migration_back else __before }}"
+    lower_only: "{{ __migration_back }}"
     watch_seconds: "{{ __migration_gate.watch_seconds }}"
     requests: "{{ __migration_gate.requests }}"
     errors_points: "{{ __migration_gate.errors_points }}"

@@ -1,7 +1,12 @@
 ---
 - name: Read the migration proxy's traffic weight
   ansible.builtin.command:
-    argv: [sh, -c, '! systemctl is-active --quiet "$0" || cat "$1"', "{{ __migration_traffic_unit }}", "{{ __migration_traffic_directory }}/share.map"]
+    argv:
+      - sh
+      - -c
+      - if systemctl is-active --quiet "$0" && test -e "$1"; then cat "$1"; fi
+      - "{{ __migration_traffic_unit }}"
+      - "{{ __migration_traffic_directory }}/share.map"
   check_mode: false
   changed_when: false  # read-only
   delegate_to: "{{ groups['legacy_gateway'] | first }}"

@@ -47,8 +47,7 @@ def test_a_phase_waits_for_its_days_unless_it_has_begun() -> None:
 def test_a_phase_needs_the_ones_before_it() -> None:
     todo = decisions.due(state(postgresql_copy="finished"), PLAN, 3)
     (said,) = decisions.refusals(state(postgresql_copy="finished"), PLAN, 3, todo)
-    assert "Phase 3 cannot start, because phase 1" in said
-    assert "redis.copy, postgresql.compare" in said
+    assert said == "Phase 3 cannot start, because phase 1 has unfinished steps (redis.copy). Run phase 1 first."
 
 
 def test_an_earlier_phase_is_refused_for_what_is_further_and_not_for_a_component_that_comes_later() -> None:
