@@ -118,6 +118,7 @@ class Demo:
 def page(run: dict[str, Any]) -> str:
     steps = [[each["step"], each["seconds"], *map(each["longest_write"].get, STORES)] for each in run["steps"]]
     return paragraphs(
+        table(["Part", "Duration (min)"], run["minutes"].items()),
         table(["Step", "Duration (s)", *(f"{name} (s)" for name in STORES.values())], steps),
         table(
             ["Check", "Acknowledged writes", "Lost", "Rows in `pg_dump`", "Rows that differ between the sides"],
@@ -135,11 +136,16 @@ def main() -> None:
         parser.error("the lab has no old Compose host. Run `make lab-down migration-demo`")
     os.environ["PATH"] = f"{ROOT / '.venv/bin'}:{os.environ['PATH']}"
     company = Company(hosts)
+    lab = json.loads((hosts.settings.directory / "timings.json").read_text(encoding="utf-8"))["total_seconds"]
     say("start the old platform")
+    began = time.monotonic()
     company.start(ROWS, KEYS)
+    started = time.monotonic()
     demo = Demo(company)
     demo.run()
-    run = {"steps": demo.steps, "checks": demo.checks, "errors": demo.errors()}
+    parts = {"make lab": lab, "start the old platform": started - began, "migration": time.monotonic() - started}
+    minutes = {name: round(seconds / 60, 1) for name, seconds in {**parts, "total": sum(parts.values())}.items()}
+    run = {"minutes": minutes, "steps": demo.steps, "checks": demo.checks, "errors": demo.errors()}
     keep(RESULTS, run, page(run))
     if any(each["lost"] or each["different"] for each in demo.checks):
         sys.exit("Data was lost, or the sides differ. See the checks above.")

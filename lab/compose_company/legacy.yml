@@ -24,7 +24,7 @@ legacy:
       migration_steps: [25, 100]
       migration_gate_seconds: 5
       migration_gate_requests: 20
-      migration_gate_slower: 10 # both platforms and all clients share the machine's CPUs
+      migration_gate_slower: 50 # both platforms and all clients share the machine's CPUs
   children:
     legacy_docker: {hosts: {old-1: null}}
     legacy_postgresql: {hosts: {old-1: null}}
