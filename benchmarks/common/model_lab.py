@@ -52,7 +52,7 @@ class ModelLab:
             raise SystemExit("This benchmark needs the three-host lab. Run `make lab SIZE=small`.")
         self.addresses = {host: self.settings.address(index) for host, index in installed.HOSTS["small"].items()}
         self.virtual_address = self.settings.address(installed.VIP_INDEX)
-        self._key = str(yaml.safe_load(self.settings.secrets_file.read_text(encoding="utf-8"))["gateway_api_key"])
+        self.key = str(yaml.safe_load(self.settings.secrets_file.read_text(encoding="utf-8"))["gateway_api_key"])
         self._tls, self._host_tls = (
             ssl.create_default_context(cafile=self.settings.state / "pki/ca.crt") for _ in "ab"
         )
@@ -62,7 +62,7 @@ class ModelLab:
 
     def edge(self, consumer: str = "", keep_alive: bool = True) -> Client:
         """`consumer` is one of installed.CONSUMERS. The default is the unrestricted consumer."""
-        key = hashlib.sha256((self._key + consumer).encode()).hexdigest() if consumer else self._key
+        key = hashlib.sha256((self.key + consumer).encode()).hexdigest() if consumer else self.key
         return Client(f"https://{self.virtual_address}", self._tls, key, keep_alive)
 
     def guard(self, host: str) -> Client:
