@@ -42,7 +42,7 @@ class Writer(Client):
             headers = {"X-Caller": CALLERS[number % len(CALLERS)]}
             connection.request("PUT", f"{endpoint.prefix}/{self.store}/{reference}", headers=headers)
             response = connection.getresponse()
-            body = response.read().decode().partition("\n")[0]
+            body = response.read().decode().partition("\n")[0].strip()
         except http.client.HTTPException as error:
             raise ConnectionError(type(error).__name__) from error
         finally:
