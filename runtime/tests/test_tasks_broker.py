@@ -171,6 +171,41 @@ def test_a_worker_that_loses_its_connection_while_the_password_is_changed_goes_o
         assert process.poll() is None
 
 
+def test_a_worker_declares_a_new_control_queue_for_each_connection(app, topology, rotated, redis_settings, tmp_path):
+    variables = environment(rotated.settings, redis_settings, SUTAZAI_INFERENCE_BACKEND="echo")
+
+    def control_queues(node: str) -> set[str]:
+        return {each["name"] for each in topology.get("/queues").json() if each["name"].startswith(node)}
+
+    with worker(tmp_path, variables, "inference"):
+        wait_for(lambda: app.control.ping(limit=1), "the worker does not respond")
+        ((node, _),) = app.control.ping(limit=1, timeout=60)[0].items()
+        (first,) = control_queues(node)
+        rotated.disconnect()
+        wait_for(lambda: control_queues(node) - {first}, "the worker reuses its control queue")
+        wait_for(lambda: app.control.ping([node]), "the worker does not respond after the reconnection")
+
+
+BLOCKING_COMMAND = """
+import threading
+from celery.worker.control import control_command
+
+@control_command()
+def block_forever(state):
+    threading.Event().wait()
+"""
+
+
+def test_a_worker_with_a_blocked_event_loop_prints_its_stack_and_exits(app, broker_settings, redis_settings, tmp_path):
+    (tmp_path / "blocking.py").write_text(BLOCKING_COMMAND)
+    settings = {"SUTAZAI_WATCHDOG_SECONDS": "20", "SUTAZAI_TASKS_INCLUDE": '["blocking"]'}
+    variables = environment(broker_settings, redis_settings, SUTAZAI_INFERENCE_BACKEND="echo", **settings)
+    with worker(tmp_path, variables, "inference") as process:
+        app.control.broadcast("block_forever")
+        assert process.wait(180) == 1
+    assert "in block_forever" in next(tmp_path.glob("worker-*.log")).read_text()
+
+
 def test_a_celery_worker_has_as_many_processes_as_are_wanted(
     app, state, waiting, broker_settings, redis_settings, model_server, tmp_path
 ):

@@ -11,6 +11,8 @@ import contextlib
 from typing import Any
 
 from celery import Celery, Task, bootsteps
+from celery.concurrency.prefork import TaskPool
+from celery.signals import worker_shutting_down
 from celery.utils.quorum_queues import detect_quorum_queues
 from celery.worker.consumer import Consumer as CeleryConsumer
 from celery.worker.consumer import Tasks
@@ -24,6 +26,7 @@ from kombu.transport.native_delayed_delivery import (
 from sutazai_runtime.clients.broker.app import connected
 from sutazai_runtime.worker import request
 from sutazai_runtime.worker.concurrency import LOOK_SECONDS, ConcurrencyLimit, PoolSettings
+from sutazai_runtime.worker.watchdog import Watchdog, WatchdogSettings
 
 STEP = "celery.worker.consumer.delayed_delivery:DelayedDelivery"
 
@@ -111,6 +114,24 @@ class Consumer(CeleryConsumer):  # type: ignore[misc]  # celery has no types
             *(DelayedDelivery if step == STEP else step for step in CeleryConsumer.Blueprint.default_steps),
             Size,
         ]
+
+    def __init__(self, *arguments: Any, **more: Any) -> None:
+        self._watchdog = Watchdog(WatchdogSettings.load().seconds)
+        super().__init__(*arguments, **more)
+        worker_shutting_down.connect(self._watchdog.disable)
+        # Only the prefork pool keeps the tasks off the event loop.
+        if not (self.hub and isinstance(self.pool, TaskPool)):
+            self._watchdog.disable()
+
+    def register_with_event_loop(self, hub: Any) -> None:
+        """Called for each connection. Celery cancels the timer when the connection fails."""
+        super().register_with_event_loop(hub)
+        hub.call_repeatedly(self._watchdog.seconds / 10, self._watchdog.reset)
+
+    def ensure_connected(self, conn: Any) -> Any:
+        """Waits for as long as the broker is down."""
+        with self._watchdog.paused():
+            return super().ensure_connected(conn)
 
     def connection_for_write(self, *arguments: Any, **more: Any) -> Any:
         """Only events are sent by it. Waiting until the broker has confirmed each would hold up the worker's tasks."""

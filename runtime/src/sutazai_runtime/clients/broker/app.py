@@ -17,6 +17,7 @@ from kombu.entity import Exchange, Queue
 from opentelemetry.trace import SpanKind
 
 from sutazai_runtime.clients.broker import transport
+from sutazai_runtime.clients.broker.mailbox import Control
 from sutazai_runtime.clients.task_keys import SUBMITTED_HEADER
 from sutazai_runtime.core import tracing
 from sutazai_runtime.core.routing import EXCHANGE, IN_ORDER, UNORDERED, TaskSettings, checked, destination, unrouted
@@ -121,7 +122,7 @@ def configuration(settings: TaskSettings) -> dict[str, Any]:
 def create_app(settings: TaskSettings, broker: BrokerSettings) -> Celery:
     read_secret(broker.password_file, "SUTAZAI_RABBITMQ_PASSWORD_FILE")  # said now rather than by the first connection
     transport.use()
-    app = Celery("sutazai", set_as_current=False, include=settings.include)
+    app = Celery("sutazai", set_as_current=False, include=settings.include, control=Control)
     app.conf.update(configuration(settings))
     urls = broker_urls(broker)
     # Each process starts at another node: not all connections lie with the first.

@@ -1,4 +1,4 @@
-"""What answers `celery inspect ping` in programs that aren't Celery's."""
+"""The remote control queues of Celery's workers, and of our own programs that respond to `celery inspect ping`."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ import uuid
 from typing import Any
 
 from celery import Celery
+from celery.app import control
 from kombu import pidbox
 from kombu.entity import Queue
 
@@ -16,6 +17,12 @@ class Mailbox(pidbox.Mailbox):
     def get_queue(self, hostname: str) -> Any:
         name = f"{hostname}.{uuid.uuid4().hex}.{self.namespace}.pidbox"
         return Queue(name, exchange=self.exchange, durable=False, exclusive=True, auto_delete=True)  # type: ignore[no-untyped-call]  # kombu has no types
+
+
+class Control(control.Control):  # type: ignore[misc]  # celery has no types
+    """Celery reuses one queue name after a reconnection. RabbitMQ's cleanup of the old queue can then remove the new queue's binding."""
+
+    Mailbox = Mailbox
 
 
 def answer_pings(app: Celery, connection: Any, name: str) -> None:
