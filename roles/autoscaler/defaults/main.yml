@@ -9,6 +9,7 @@ autoscaler_rules:
 autoscaler_worker_rules: "{{ __autoscaler_usual_workers if autoscaler_rabbitmq_password and autoscaler_rabbitmq_urls else {} }}"
 autoscaler_interval_seconds: 15
 autoscaler_dry_run: false
+autoscaler_rebalance: true
 autoscaler_managers: "{{ groups['swarm_managers'] }}"
 autoscaler_node: "{{ inventory_hostname_short }}"
 autoscaler_docker_socket: /run/docker.sock

@@ -27,6 +27,10 @@ argument_specs:
         description: Whether to only record scaling decisions, without applying them.
         type: bool
         default: false
+      autoscaler_rebalance:
+        description: Whether to spread the tasks of the autoscaled services over the nodes again, for example after a host has returned.
+        type: bool
+        default: true
       autoscaler_managers:
         description: Swarm manager hosts, which run the scaling controller.
         type: list

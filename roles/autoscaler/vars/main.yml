@@ -59,6 +59,7 @@ __autoscaler_policy:
 __autoscaler_settings:
   interval_seconds: "{{ autoscaler_interval_seconds | int }}"
   dry_run: "{{ autoscaler_dry_run | bool }}"
+  rebalance: "{{ autoscaler_rebalance | bool }}"
   metrics: {address: "{{ autoscaler_metrics_address }}", port: "{{ autoscaler_metrics_port | int }}"}
   prometheus:
     address: "{{ autoscaler_address }}"

@@ -10,6 +10,7 @@ __swarm_nodes: >-
     'role': 'manager' if host in swarm_managers else 'worker',
     'availability': swarm_manager_availability | default('active') if host in swarm_managers else 'active',
     'labels': {'sutazai.agents': (host in groups['agents'] | default([])) | ternary('true', 'false')}
+              | combine({'sutazai.failure_domain': hostvars[host].platform_failure_domain | string} if 'platform_failure_domain' in hostvars[host] else {})
               | combine((swarm_node_labels | default({}))[host] | default({})),
   }) -%}
   {%- endfor -%}
@@ -30,8 +31,8 @@ __swarm_live_hosts: >-
   {%- for node in __swarm_live.nodes -%}
   {%- set host = (swarm_managers + swarm_workers) | select('match', node.hostname ~ '([.]|$)') | first | default(node.hostname) -%}
   {%- set _ = found[node.role].append(host) -%}
-  {%- set labels = node.labels | dict2items | selectattr('key', 'match', 'sutazai[.]') | rejectattr('key', 'equalto', 'sutazai.agents') -%}
-  {%- set labels = labels | items2dict -%}
+  {%- set labels = node.labels | dict2items | selectattr('key', 'match', 'sutazai[.]') -%}
+  {%- set labels = labels | rejectattr('key', 'in', ['sutazai.agents', 'sutazai.failure_domain']) | items2dict -%}
   {%- if labels -%}
   {%- set _ = found.labels.update({host: labels}) -%}
   {%- endif -%}

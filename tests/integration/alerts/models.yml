@@ -81,3 +81,20 @@ tests:
             exp_annotations:
               summary: "ai-agent needs 60 replicas, which exceeds its configured maximum."
               runbook: docs/alerts.md#nomoretoscale
+  - name: one service could use more failure domains, and one is pinned to a host
+    interval: 1m
+    input_series:
+      - {series: 'sutazai_swarm_used_failure_domains{host="manager-1",swarm_service="ai-agent"}', values: 1x15 3x15}
+      - {series: 'sutazai_swarm_allowed_failure_domains{host="manager-1",swarm_service="ai-agent"}', values: 3x30}
+      - {series: 'sutazai_swarm_used_failure_domains{host="manager-1",swarm_service="shop_files"}', values: 1x30}
+      - {series: 'sutazai_swarm_allowed_failure_domains{host="manager-1",swarm_service="shop_files"}', values: 1x30}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: SwarmServiceInOneFailureDomain}
+      - eval_time: 11m
+        alertname: SwarmServiceInOneFailureDomain
+        exp_alerts:
+          - exp_labels: {severity: warning, swarm_service: ai-agent}
+            exp_annotations:
+              summary: All running replicas of ai-agent are in one failure domain.
+              runbook: docs/alerts.md#swarmserviceinonefailuredomain
+      - {eval_time: 20m, alertname: SwarmServiceInOneFailureDomain}

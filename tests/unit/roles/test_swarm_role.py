@@ -26,6 +26,13 @@ def test_who_is_to_stay_does_not_leave():
     ]
 
 
+def test_a_node_is_labelled_with_its_failure_domain():
+    hosts = {host: {"platform_address": "10.0.0.1"} for host in ("manager-1.example", "manager-2", "agent-1")}
+    hosts["agent-1"]["platform_failure_domain"] = 7
+    nodes = Role("swarm", {"groups": GROUPS, "hostvars": hosts}).value("__swarm_nodes")
+    assert [node["labels"].get("sutazai.failure_domain") for node in nodes] == [None, None, "7"]
+
+
 def test_live_nodes_have_the_inventorys_names():
     nodes = [
         {
@@ -34,7 +41,7 @@ def test_live_nodes_have_the_inventorys_names():
             "labels": {"sutazai.agents": "false", "sutazai.rack": "7", "other": "1"},
         },
         {"hostname": "manager", "role": "manager", "labels": {}},
-        {"hostname": "agent-1", "role": "worker", "labels": {"sutazai.agents": "true"}},
+        {"hostname": "agent-1", "role": "worker", "labels": {"sutazai.agents": "true", "sutazai.failure_domain": "a"}},
     ]
     found = role(__swarm_live={"nodes": nodes}).value("__swarm_live_hosts")
     assert found == {

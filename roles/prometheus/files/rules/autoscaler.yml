@@ -31,3 +31,12 @@ groups:
           summary: >-
             {{ $labels.service }} needs {{ $value }} replicas, which exceeds its configured maximum.
           runbook: docs/alerts.md#nomoretoscale
+      - alert: SwarmServiceInOneFailureDomain
+        expr: >-
+          max by (swarm_service) (sutazai_swarm_used_failure_domains) == 1
+          and max by (swarm_service) (sutazai_swarm_allowed_failure_domains) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: All running replicas of {{ $labels.swarm_service }} are in one failure domain.
+          runbook: docs/alerts.md#swarmserviceinonefailuredomain

@@ -17,6 +17,7 @@ from sutazai_runtime.autoscaler.engine import Engine
 from sutazai_runtime.autoscaler.gauges import Gauges
 from sutazai_runtime.autoscaler.lock import Lock
 from sutazai_runtime.autoscaler.rabbitmq import RabbitMQ
+from sutazai_runtime.autoscaler.rebalance import Rebalancer
 from sutazai_runtime.autoscaler.rules import ServiceRules, WrongRules
 from sutazai_runtime.autoscaler.service import Autoscaler, DecisionLog
 from sutazai_runtime.autoscaler.settings import ConsulSettings, Settings, load_settings
@@ -48,9 +49,8 @@ def run(settings: Settings, stop: threading.Event) -> None:
         settings.consul.lock_ttl_seconds,
         settings.consul.lock_delay_seconds,
     )
-    autoscaler = Autoscaler(
-        settings, Engine(settings.docker_socket), consul, rabbitmq, lock, gauges, DecisionLog(settings.decision_log)
-    )
+    engine, decisions = Engine(settings.docker_socket), DecisionLog(settings.decision_log)
+    autoscaler = Autoscaler(settings, engine, consul, rabbitmq, lock, gauges, decisions, rebalancer=Rebalancer(engine))
     replicas = ApplicationReplicas(Engine(settings.docker_socket))
     threading.Thread(
         target=replicas.follow, args=(stop, settings.interval_seconds), name="replicas", daemon=True

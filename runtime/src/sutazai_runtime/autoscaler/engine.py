@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import copy
+import json
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
@@ -97,13 +98,23 @@ class Engine(Docker):
 
     def scale(self, service: Service, replicas: int) -> None:
         """Change the number of the service as it was read; nothing is changed if it has been changed since."""
+        self.update(service, with_replicas(service.spec, replicas))
+
+    def update(self, service: Service, spec: Mapping[str, Any]) -> None:
         path = f"/services/{service.id}/update?{urlencode({'version': service.version})}"
         try:
-            self.request("POST", path, with_replicas(service.spec, replicas))
+            self.request("POST", path, spec)
         except Refused as refused:
             if "out of sequence" in str(refused):
                 raise Changed(f"{service.name} was changed by another client at the same time.") from refused
             raise
+
+    def nodes(self) -> list[Mapping[str, Any]]:
+        return list(self.request("GET", "/nodes").data)
+
+    def desired_tasks(self) -> list[Mapping[str, Any]]:
+        query = urlencode({"filters": json.dumps({"desired-state": ["running"]})})
+        return list(self.request("GET", f"/tasks?{query}").data)
 
     def containers(self) -> list[tuple[str, str]]:
         """(id, service) of the containers of Swarm services that run on this host."""

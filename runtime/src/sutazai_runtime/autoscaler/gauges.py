@@ -32,6 +32,8 @@ KNOWN: dict[str, tuple[str, str]] = {
     "sutazai_autoscaler_metric_missing": ("gauge", "1 if a rule's metric is missing, stale or incomplete."),
     "sutazai_autoscaler_decisions_total": ("counter", "Decisions by action and reason."),
     "sutazai_autoscaler_failed_changes_total": ("counter", "Scaling operations that failed."),
+    "sutazai_swarm_used_failure_domains": ("gauge", "Failure domains in which a Swarm service has running tasks."),
+    "sutazai_swarm_allowed_failure_domains": ("gauge", "Failure domains that a Swarm service's constraints allow."),
 }
 
 

@@ -17,6 +17,7 @@ from sutazai_runtime.autoscaler.gauges import Gauges
 from sutazai_runtime.autoscaler.lock import Lock
 from sutazai_runtime.autoscaler.notes import decision_line, hold_reason, read_state, state_text
 from sutazai_runtime.autoscaler.rabbitmq import RabbitMQ
+from sutazai_runtime.autoscaler.rebalance import Rebalancer
 from sutazai_runtime.autoscaler.rules import WORKERS, ServiceRules
 from sutazai_runtime.autoscaler.settings import Settings
 from sutazai_runtime.autoscaler.sources import Round
@@ -62,6 +63,7 @@ class Autoscaler:
         gauges: Gauges,
         decisions: DecisionLog,
         clock: Callable[[], float] = time.time,
+        rebalancer: Rebalancer | None = None,
     ) -> None:
         self.settings = settings
         self.engine = engine
@@ -71,6 +73,7 @@ class Autoscaler:
         self.gauges = gauges
         self.decisions = decisions
         self.clock = clock
+        self.rebalancer = rebalancer
         self.prefix = settings.consul.prefix
         self.workers = Workers(consul, lock, self.prefix)
         #: Of the services, as long as this one has the lock through the same session.
@@ -144,9 +147,10 @@ class Autoscaler:
         key = f"{self.prefix}/hold"
         hold = hold_reason(self.consul.get(key), key, self.clock())
         services = self.engine.services()
+        placements = self._observe_placements(services)
         looked = Round(self.clock(), self.consul, f"{self.prefix}/usage/", self.rabbitmq)
         services |= self.workers.services(self.settings.rules, looked)
-        numbers = self._own_numbers(leader=True) | {("sutazai_autoscaler_held", ()): float(bool(hold))}
+        numbers = placements | self._own_numbers(leader=True) | {("sutazai_autoscaler_held", ()): float(bool(hold))}
         for name, rules in self.settings.rules.items():
             if (stop and stop.is_set()) or not self.lock.keep():
                 break
@@ -156,8 +160,26 @@ class Autoscaler:
                     "nothing",
                 )
                 continue
-            numbers |= self._service(rules, services[name], hold, looked)
+            numbers |= self._service(rules, services[name], hold or self._rebalance(services[name]), looked)
         return numbers
+
+    def _observe_placements(self, services: Mapping[str, Service]) -> Numbers:
+        try:
+            return self.rebalancer.observe(services) if self.rebalancer else {}
+        except Refused as error:
+            log.error("Cannot read the placement of the services: %s", error)
+            return {}
+
+    def _rebalance(self, service: Service) -> str:
+        """The reason not to scale the service in this round, or an empty string."""
+        if not self.rebalancer or service.hold or self.settings.dry_run or not self.settings.rebalance:
+            return ""
+        try:
+            return "its tasks are being rebalanced." if self.rebalancer.step(service) else ""
+        except (Changed, Refused) as error:
+            log.error("Cannot rebalance %s: %s", service.name, error)
+            self.gauges.count("sutazai_autoscaler_failed_changes_total", service=service.name)
+            return ""
 
     def _service(self, rules: ServiceRules, service: Service, hold: str, looked: Round) -> Numbers:
         observed = Observed(

@@ -67,6 +67,7 @@ class Settings:
     rabbitmq: RabbitMQSettings | None = None
     workers: WorkersSettings = WorkersSettings()
     prometheus: PrometheusSettings | None = None
+    rebalance: bool = True
 
 
 class _Loader(yaml.SafeLoader):
@@ -106,15 +107,16 @@ def load_settings(path: str | Path, needs_rules: bool = True) -> Settings:
 
 
 SECTIONS = {"metrics", "prometheus", "docker", "consul", "rabbitmq", "workers"}
-KEYS = {"rules", "interval_seconds", "dry_run", "decision_log"} | SECTIONS
+KEYS = {"rules", "interval_seconds", "dry_run", "rebalance", "decision_log"} | SECTIONS
 
 
 def parse_settings(document: Any, needs_rules: bool = True) -> Settings:
     reader = Reader()
     values = reader.mapping(document, "", KEYS, {"rules"} if needs_rules else ())
-    dry_run = values.get("dry_run", False)
-    if not isinstance(dry_run, bool):
-        reader.wrong("dry_run", f"is {dry_run!r}; it must be true or false.")
+    dry_run, rebalance = values.get("dry_run", False), values.get("rebalance", True)
+    for key, value in (("dry_run", dry_run), ("rebalance", rebalance)):
+        if not isinstance(value, bool):
+            reader.wrong(key, f"is {value!r}; it must be true or false.")
     metrics = _section(reader, values, "metrics", {"address", "port"})
     docker = _section(reader, values, "docker", {"socket"})
     workers = _section(reader, values, "workers", {"directory", "wanted_file"})
@@ -133,6 +135,7 @@ def parse_settings(document: Any, needs_rules: bool = True) -> Settings:
             reader.text(workers, "wanted_file", "workers", WorkersSettings.wanted_file),
         ),
         _prometheus(reader, values) if "prometheus" in values else None,
+        rebalance is True,
     )
     for service, rule in settings.rules.items():
         if rule.stale <= settings.interval_seconds:
