@@ -111,6 +111,8 @@ from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.api impo
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.online import all_queues, correct_members
 
+REREAD_SECONDS = 10
+
 
 class Members:
     """The members of queues, changed on the command line."""
@@ -122,6 +124,17 @@ class Members:
 
     def status(self, vhost: str, queue: str) -> list[dict[str, Any]]:
         return self.cli.read("quorum_status", "--vhost", vhost, queue)
+
+    def apply(self, api: Api, planned: list[model.Step]) -> None:
+        """RabbitMQ 4 adds missing members too, and much faster than the command line. Such queues are skipped."""
+        queues: list[dict[str, Any]] = []
+        read_at = time.monotonic()
+        for (vhost, queue), group in itertools.groupby(planned, key=lambda step: (step.vhost, step.queue)):
+            if time.monotonic() - read_at > REREAD_SECONDS:
+                queues, read_at = all_queues(api), time.monotonic()
+            steps = list(group)
+            if not model.already_added(steps, queues):
+                self.change(vhost, queue, steps)
 
     def change(self, vhost: str, queue: str, steps: list[model.Step]) -> None:
         """The steps of one queue. Before a member goes, those that came have caught up."""
@@ -200,8 +213,7 @@ def main() -> None:
             result["refused"] = plan.refused
             module.fail_json(msg="\n".join(plan.refused), **result)
         if not module.check_mode:
-            for (vhost, queue), steps in itertools.groupby(plan.steps, key=lambda step: (step.vhost, step.queue)):
-                members.change(vhost, queue, list(steps))
+            members.apply(api, plan.steps)
             if plan.steps:
                 api.request("POST", "/api/rebalance/queues")
     except (ApiRefused, ApiUnreachable, CommandFailed) as error:
