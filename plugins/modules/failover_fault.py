@@ -33,9 +33,37 @@ options:
         V(cut_from_majority) creates a network partition that separates the host from a majority of the cluster.
         O(peers) must list all other members.
       - V(stop_host) runs O(power_off), and O(power_on) at the end. Run this fault on the controller.
+      - V(stop_hosts) does the same for all O(hosts) at once.
+      - >-
+        V(fill_disk) allocates all free space of the file system of O(directory), except the blocks that are reserved for root. The module
+        refuses a container's root file system, whose disk belongs to another machine.
     type: str
     required: true
-    choices: [kill_process, pause_process, use_up_memory, isolate_host, cut_from_majority, stop_host]
+    choices: [kill_process, pause_process, use_up_memory, isolate_host, cut_from_majority, stop_host, stop_hosts, fill_disk]
+  directory:
+    description: Directory in which V(fill_disk) creates its file.
+    type: str
+    default: ""
+  hosts:
+    description: The hosts that V(stop_hosts) powers off.
+    type: list
+    elements: dict
+    default: []
+    suboptions:
+      name:
+        description: Name of the host, for the report.
+        type: str
+        required: true
+      power_off:
+        description: As O(power_off).
+        type: list
+        elements: str
+        default: []
+      power_on:
+        description: As O(power_on).
+        type: list
+        elements: str
+        default: []
   unit:
     description: The systemd unit to target.
     type: str
@@ -117,12 +145,15 @@ from ansible_collections.sutazai.platform.plugins.module_utils.failover.faults i
     FAULTS,
     GUARD_UNIT,
     NETWORK_FAULTS,
+    POWER_FAULTS,
     PROCESS_FAULTS,
     Impossible,
     Memory,
     Plan,
     guard_on_host,
     plan,
+    plan_fill,
+    plan_power,
     start_guard_here,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.failover.memory import Unknown, group_of, use_up
@@ -185,11 +216,19 @@ class Host:
             )
         if fault in NETWORK_FAULTS and not shutil.which("nft", path=f"{os.environ.get('PATH', '')}:/usr/sbin:/sbin"):
             self.module.fail_json(msg="nft was not found on this host. Install the package nftables.")
-        if fault != "stop_host" and self.state_of(f"{GUARD_UNIT}.timer") == "active":
+        if fault not in POWER_FAULTS and self.state_of(f"{GUARD_UNIT}.timer") == "active":
             self.module.fail_json(
                 msg=f"A fault is in progress on this host: {GUARD_UNIT}.timer is active (see `systemctl list-timers "
                 f"{GUARD_UNIT}.timer`). Wait for the timer, or revert the fault now with `systemctl start "
                 f"{GUARD_UNIT}.service`."
+            )
+
+    def check_disk(self, directory: str) -> None:
+        kind = self.run(["stat", "-f", "-c", "%T", directory], failure=f"Cannot inject fill_disk in {directory}")
+        if kind == "overlayfs":
+            self.module.fail_json(
+                msg=f"Cannot inject fill_disk: {directory} is on a container's root file system, so the disk of the "
+                "machine that runs the container would fill up. Mount a file system of its own there."
             )
 
     @contextmanager
@@ -243,6 +282,7 @@ class Host:
 
 def main() -> None:
     arguments = {"type": "list", "elements": "str", "default": []}
+    each_host = {"name": {"type": "str", "required": True}, "power_off": arguments, "power_on": arguments}
     module = AnsibleModule(
         argument_spec={
             "fault": {"type": "str", "required": True, "choices": list(FAULTS)},
@@ -250,6 +290,8 @@ def main() -> None:
             "peers": arguments,
             "power_off": arguments,
             "power_on": arguments,
+            "directory": {"type": "str", "default": ""},
+            "hosts": {"type": "list", "elements": "dict", "default": [], "options": each_host},
             "hold_seconds": {"type": "float", "default": 30},
             "guard_seconds": {"type": "float", "default": 60},
         },
@@ -258,7 +300,13 @@ def main() -> None:
     wanted = module.params
     host = Host(module)
     try:
-        planned = plan(wanted["fault"], wanted["unit"], wanted["peers"], wanted["power_off"], wanted["power_on"])
+        if wanted["fault"] == "stop_hosts":
+            planned = plan_power(wanted["hosts"])
+        elif wanted["fault"] == "fill_disk":
+            planned = plan_fill(wanted["directory"])
+            host.check_disk(wanted["directory"])
+        else:
+            planned = plan(wanted["fault"], wanted["unit"], wanted["peers"], wanted["power_off"], wanted["power_on"])
     except Impossible as error:
         module.fail_json(msg=str(error))
     host.check(wanted["fault"], wanted["unit"])
@@ -273,7 +321,7 @@ def main() -> None:
     if memory:
         hold += KILL_SECONDS + RESTART_SECONDS
     try:
-        with host.guard(planned, hold + wanted["guard_seconds"], wanted["fault"] == "stop_host"):
+        with host.guard(planned, hold + wanted["guard_seconds"], wanted["fault"] in POWER_FAULTS):
             injected, undone = host.inject(planned, wanted["unit"], wanted["hold_seconds"], memory)
     except Interrupted as reason:
         module.fail_json(msg=f"Interrupted by {reason}: the fault was reverted early.", what=planned.what)

@@ -221,3 +221,45 @@ def test_a_host_comes_back_when_everything_else_was_killed(host):
 def test_how_to_switch_a_host_off_has_to_be_said(host):
     answer = host.run(fault="stop_host")
     assert answer["failed"] and "failover_power_off_command" in answer["msg"]
+
+
+def powered(name: str, log: Path, works: bool = True) -> dict:
+    """The name has a space and a quote, which must reach the command unchanged."""
+    note = 'echo "$1" >> "$0"'
+    off = ["sh", "-c", f"{note}; exit {int(not works)}", str(log), f"{name}'s off"]
+    return {"name": name, "power_off": off, "power_on": ["sh", "-c", note, str(log), f"{name}'s on"]}
+
+
+@pytest.mark.parametrize("works", [True, False])
+def test_several_hosts_are_all_powered_on_again_even_if_one_command_fails(host, works):
+    log = host.home / "power"
+    result = host.run(fault="stop_hosts", hosts=[powered("a", log, works), powered("b", log)], guard_seconds=1)
+    lines = log.read_text().splitlines()
+    assert (sorted(lines[:2]), sorted(lines[2:4])) == (["a's off", "b's off"], ["a's on", "b's on"])
+    assert result.get("failed", False) is not works
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can mount a file system")
+def test_a_disk_is_full_until_the_fault_is_reverted(host):
+    disk = host.home / "disk"
+    disk.mkdir()
+    subprocess.run(["mount", "-t", "tmpfs", "-o", "size=8m", "tmpfs", disk], check=True)
+    try:
+        running = host.start(fault="fill_disk", directory=str(disk), hold_seconds=600)
+        eventually(lambda: os.statvfs(disk).f_bavail == 0 and sleeps(running))
+        with pytest.raises(OSError, match="No space left"):
+            (disk / "data").write_bytes(b"x" * 8192)
+        running.send_signal(signal.SIGTERM)
+        assert "reverted early" in running.result(90)["msg"]
+        assert [path.name for path in disk.iterdir()] == ["data"]
+        assert host.told[0].endswith(f"-- rm -f {disk}/sutazai-failover-fill")
+    finally:
+        subprocess.run(["umount", disk], check=True)
+
+
+def test_the_disk_of_a_containers_machine_is_not_filled(host):
+    for name, script in (("stat", "echo overlayfs"), ("fallocate", f"echo fallocate >> {host.log}")):
+        (host.home / "bin" / name).write_text(f"#!/bin/sh\n{script}\n")
+        (host.home / "bin" / name).chmod(0o755)
+    assert "container's root file system" in host.run(fault="fill_disk", directory=str(host.home))["msg"]
+    assert host.told == []

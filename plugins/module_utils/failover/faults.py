@@ -3,9 +3,11 @@
 
 from __future__ import annotations
 
+import shlex
 import subprocess
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from typing import Any
 
 TABLE = "sutazai_failover"
 GUARD_UNIT = "sutazai-failover-undo"
@@ -16,7 +18,11 @@ UNLIMIT = (
     'systemctl set-property --runtime "$1" MemoryMax="$2" MemorySwapMax="$3" && '
     'rm -f "/run/systemd/system.control/$1.service.d"/50-Memory*Max.conf && systemctl daemon-reload'
 )
-FAULTS = (*PROCESS_FAULTS, *NETWORK_FAULTS, "stop_host")
+POWER_FAULTS = ("stop_host", "stop_hosts")
+FAULTS = (*PROCESS_FAULTS, *NETWORK_FAULTS, *POWER_FAULTS, "fill_disk")
+FILL_FILE = "sutazai-failover-fill"
+# Takes the space that users other than root have. Some file systems refuse the last blocks, so the remaining space decides.
+FILL = 'free() { echo $(($(stat -f -c "%a * %S" "$1"))); }; fallocate -l "$(free "$1")" "$2"; [ "$(free "$1")" -lt 1048576 ]'
 
 
 class Impossible(Exception):
@@ -117,6 +123,26 @@ def plan(
             stdin=ruleset(peers),
         )
     return Plan(f"powered off ({power_off[0]})", tuple(power_off), tuple(power_on))
+
+
+def in_parallel(commands: Sequence[Sequence[str]]) -> tuple[str, ...]:
+    """One command that runs all of them, and fails if one of them fails."""
+    starts = "".join(f'{shlex.join(command)} & pids="$pids $!"; ' for command in commands)
+    return ("sh", "-c", f'pids=; {starts}code=0; for pid in $pids; do wait "$pid" || code=1; done; exit $code')
+
+
+def plan_power(hosts: Sequence[Mapping[str, Any]]) -> Plan:
+    if not hosts or not all(host["power_off"] and host["power_on"] for host in hosts):
+        raise Impossible("stop_hosts requires hosts, each with the commands power_off and power_on.")
+    off, on = (in_parallel([host[command] for host in hosts]) for command in ("power_off", "power_on"))
+    return Plan(f"powered off {', '.join(host['name'] for host in hosts)}", off, on)
+
+
+def plan_fill(directory: str) -> Plan:
+    if not directory.startswith("/"):
+        raise Impossible("fill_disk requires directory, an absolute path on the file system to fill.")
+    file = f"{directory.rstrip('/')}/{FILL_FILE}"
+    return Plan(f"no free space in {directory}", ("sh", "-c", FILL, "fill", directory, file), ("rm", "-f", file))
 
 
 def guard_on_host(undo: Sequence[str], seconds: float) -> list[str]:

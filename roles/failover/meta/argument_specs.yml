@@ -40,13 +40,15 @@ argument_specs:
             description:
               - >-
                 The fault to inject. The module C(failover_fault) describes C(kill_process), C(pause_process), C(use_up_memory), C(isolate_host),
-                C(cut_from_majority) and C(stop_host).
+                C(cut_from_majority), C(fill_disk) and C(stop_host).
+              - C(stop_failure_domain) powers off every host in the target's failure domain, and C(stop_all_hosts) every host except the clients.
               - >-
                 C(switchover) promotes another PostgreSQL node to leader. C(command) runs C(failover_command) on the controller. C(none) injects no
                 fault and measures a baseline.
             type: str
             required: true
-            choices: [kill_process, pause_process, use_up_memory, isolate_host, cut_from_majority, stop_host, switchover, command, none]
+            choices: [kill_process, pause_process, use_up_memory, isolate_host, cut_from_majority, stop_host, switchover, command, none, stop_failure_domain,
+                      stop_all_hosts, fill_disk]
           host:
             description: The host on which to inject the fault. Defaults to the leader at the start of the test.
             type: str

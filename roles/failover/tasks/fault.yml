@@ -4,6 +4,7 @@
     fault: "{{ failover_test.fault }}"
     unit: "{{ __failover_component.unit }}"
     peers: "{{ __failover_peers }}"
+    directory: "{{ __failover_component.directory }}"
     hold_seconds: "{{ __failover_hold }}"
     guard_seconds: "{{ failover_guard_seconds }}"
   delegate_to: "{{ __failover_victim }}"
@@ -11,9 +12,10 @@
   register: __failover_on_host
   when: failover_test.fault in __failover_host_faults
 
-- name: Power the host off, wait, and power it on
+- name: Power the hosts off, wait, and power them on
   sutazai.platform.failover_fault:
-    fault: stop_host
+    fault: "{{ 'stop_host' if failover_test.fault == 'stop_host' else 'stop_hosts' }}"
+    hosts: "{{ __failover_stopped }}"
     power_off: "{{ hostvars[__failover_victim].failover_power_off_command }}"
     power_on: "{{ hostvars[__failover_victim].failover_power_on_command }}"
     hold_seconds: "{{ __failover_hold }}"
@@ -22,7 +24,7 @@
   become: false
   run_once: true
   register: __failover_on_controller
-  when: failover_test.fault == 'stop_host'
+  when: failover_test.fault in __failover_power_faults
 
 - name: Record the start time of the fault
   ansible.builtin.set_fact:
@@ -54,7 +56,7 @@
   ansible.builtin.set_fact:
     __failover_done: >-
       {{ __failover_on_host if failover_test.fault in __failover_host_faults
-         else __failover_on_controller if failover_test.fault == 'stop_host'
+         else __failover_on_controller if failover_test.fault in __failover_power_faults
          else {'what': __failover_what, 'injected_at': __failover_began | float, 'undone_at': now(utc=true).timestamp()} }}
   vars:
     __failover_what: "{{ {'switchover': 'planned switchover', 'command': failover_command | join(' '), 'none': 'no fault'}[failover_test.fault] }}"

@@ -3,7 +3,7 @@
   ansible.builtin.wait_for_connection:
     timeout: "{{ failover_recovery_timeout_seconds }}"
     sleep: 1
-  when: failover_test.fault == 'stop_host' and inventory_hostname == __failover_victim
+  when: failover_test.fault in __failover_power_faults and inventory_hostname in __failover_stopped | map(attribute='name')
 
 # Asked at once, a cluster that hasn't noticed yet would call itself healthy.
 - name: Wait for the cluster to detect the fault

@@ -13,9 +13,9 @@
       otherwise: >-
         Cannot test {{ failover_test.component }}: the group {{ __failover_component.group }} has no hosts.
         Add hosts to the group, or test another component.
-    - holds: "{{ failover_test.fault != 'stop_host' or __failover_powerless | length == 0 }}"
+    - holds: "{{ failover_test.fault not in __failover_power_faults or __failover_powerless | length == 0 }}"
       otherwise: >-
-        The fault type stop_host requires failover_power_off_command and failover_power_on_command. Set both in the inventory for
+        The fault type {{ failover_test.fault }} requires failover_power_off_command and failover_power_on_command. Set both in the inventory for
         {{ __failover_powerless | join(', ') }}.
     - holds: "{{ failover_test.fault != 'switchover' or failover_test.component == 'postgresql' }}"
       otherwise: The fault type switchover supports only postgresql, not {{ failover_test.component }}. Choose another fault.

@@ -1,10 +1,11 @@
 ---
 # Of each component its group, the role that says what healthy means, what that role's verify registers, and the unit of a member.
 __failover_components:
-  postgresql: {group: postgresql, role: patroni, info: __patroni_health, unit: patroni}
-  redis: {group: redis, role: redis, info: __redis_health, unit: redis-server}
-  rabbitmq: {group: rabbitmq, role: rabbitmq, info: __rabbitmq_health, unit: rabbitmq-server}
-  consul: {group: consul_servers, role: consul, info: __consul_info, unit: consul}
+  postgresql: {group: postgresql, role: patroni, info: __patroni_health, unit: patroni,
+               directory: "{{ platform_postgresql_data_directory | default('/var/lib/postgresql/data') | dirname }}"}
+  redis: {group: redis, role: redis, info: __redis_health, unit: redis-server, directory: /var/lib/redis}
+  rabbitmq: {group: rabbitmq, role: rabbitmq, info: __rabbitmq_health, unit: rabbitmq-server, directory: /var/lib/rabbitmq}
+  consul: {group: consul_servers, role: consul, info: __consul_info, unit: consul, directory: /var/lib/consul}
 __failover_component: "{{ __failover_components[failover_test.component] }}"
 __failover_members: "{{ groups[__failover_component.group] | default([]) }}"
 __failover_packages: >-
@@ -54,12 +55,24 @@ __failover_hold: "{{ (failover_test.hold_seconds | default(failover_hold_seconds
 __failover_max_gap: "{{ (failover_test.max_gap_seconds | default(failover_max_gap_seconds)) | float }}"
 __failover_crowd: "{{ 0 if failover_test.component == 'consul' else failover_test.crowd | default(failover_crowd) | int }}"
 __failover_patience: "{{ 60 + (__failover_crowd | int) // 10 }}" # seconds until the probe writes
-__failover_host_faults: [kill_process, pause_process, use_up_memory, isolate_host, cut_from_majority]
+__failover_host_faults: [kill_process, pause_process, use_up_memory, isolate_host, cut_from_majority, fill_disk]
+__failover_power_faults: [stop_host, stop_failure_domain, stop_all_hosts]
+__failover_platform_hosts: "{{ groups['all'] | reject('eq', failover_client) | reject('in', groups['clients'] | default([])) | list }}"
+__failover_stopped: >-
+  {%- set domain = hostvars[__failover_victim].platform_failure_domain | default(__failover_victim) -%}
+  {%- set found = [] -%}
+  {%- for host in __failover_platform_hosts
+      if host == __failover_victim or failover_test.fault == 'stop_all_hosts'
+      or failover_test.fault == 'stop_failure_domain' and hostvars[host].platform_failure_domain | default(host) == domain -%}
+  {%- set _ = found.append({
+    'name': host, 'power_off': hostvars[host].failover_power_off_command, 'power_on': hostvars[host].failover_power_on_command}) -%}
+  {%- endfor -%}
+  {{ found }}
 
 # Members that nobody has said of how they are switched off and on.
 __failover_powerless: >-
   {%- set found = [] -%}
-  {%- for host in __failover_members
+  {%- for host in (__failover_members if failover_test.fault == 'stop_host' else __failover_platform_hosts)
       if not (hostvars[host].failover_power_off_command | default([]) and hostvars[host].failover_power_on_command | default([])) -%}
   {%- set _ = found.append(host) -%}
   {%- endfor -%}

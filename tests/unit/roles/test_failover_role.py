@@ -41,3 +41,15 @@ def test_a_valid_test_passes(test: dict[str, str]) -> None:
 def test_each_cause_has_its_own_message(test: dict[str, str], variables: dict[str, str], expected: str) -> None:
     (message,) = problems(test, **variables)
     assert expected in message
+
+
+@pytest.mark.parametrize(
+    ("fault", "stopped"), [("stop_host", "a"), ("stop_failure_domain", "ab"), ("stop_all_hosts", "abcd")]
+)
+def test_a_power_fault_stops_its_hosts_and_never_the_client(fault: str, stopped: str) -> None:
+    power = {"failover_power_off_command": ["off"], "failover_power_on_command": ["on"]}
+    domains = {"client": "1", "a": "1", "b": "1", "c": "2"}
+    hosts = {name: power | {"platform_failure_domain": domain} for name, domain in domains.items()} | {"d": power}
+    inventory = {"groups": {"all": list(hosts), "clients": ["client"], "redis": ["a", "c"]}, "hostvars": hosts}
+    role = Role("failover", inventory, failover_test={"component": "redis", "fault": fault}, __failover_victim="a")
+    assert [host["name"] for host in role.value("__failover_stopped")] == list(stopped)
