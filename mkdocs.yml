@@ -51,6 +51,7 @@ nav:
       - upgrades.md
       - scaling.md
       - maintenance.md
+      - disaster-recovery.md
       - backup-restore.md
       - secrets.md
       - security.md

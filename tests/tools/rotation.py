@@ -10,6 +10,7 @@ from tests.tools.run import CHECKOUT
 SUITES = {
     "applications": "the sample applications through a rolling update, killed hosts, a drain, a build and a removal",
     "clusters": "17 hosts with the six-node Redis Cluster: the install, check mode, a second run, end-to-end tests",
+    "disasters": "three cold starts under load, and the recovery from two destroyed hosts",
     "failover": "the same 17 hosts: killed leaders, restores, scaling",
     "faults": "each host killed in turn under load, and a rolling restart of every component",
     "growth": "growth from 3 to 5 hosts under load",

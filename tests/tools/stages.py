@@ -148,6 +148,11 @@ def applications() -> list[Step]:
     ]
 
 
+def disasters() -> list[Step]:
+    arguments = ("-s", "tests/e2e/disasters.py", SMALL_INVENTORY)
+    return [pytest("cold starts and a lost quorum", *arguments, environment=SMALL, needs=["converge"], show=True)]
+
+
 def growth() -> list[Step]:
     return [under_load("growth to five hosts", "growth")]
 
@@ -294,6 +299,7 @@ def lanes(suites: Collection[str]) -> list[list[Part]]:
             *([Part("e2e", manual)] if "manual" in suites else []),
             *([Part("e2e", faults)] if "faults" in suites else []),
             *([Part("e2e", applications)] if "applications" in suites else []),
+            *([Part("e2e", disasters)] if "disasters" in suites else []),
             *([Part("e2e", growth)] if "growth" in suites else []),
             Part("e2e", no_hosts),
             *([Part("molecule", lambda: molecule_stage(ci=True))] if variants else []),

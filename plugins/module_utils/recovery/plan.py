@@ -1,0 +1,100 @@
+# Apache License 2.0 (see LICENSE)
+"""Combines the clusters' plans into what recover.yml prints, asks to confirm, and runs."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict
+from typing import Any
+
+from ansible_collections.sutazai.platform.plugins.module_utils.recovery.clusters import CLUSTERS
+from ansible_collections.sutazai.platform.plugins.module_utils.recovery.model import (
+    Cluster,
+    Facts,
+    RecoveryError,
+    short_name,
+)
+
+Groups = Mapping[str, Sequence[str]]
+#: Data of which every host of the group has a copy.
+COPIED = {
+    "backup": "PostgreSQL's backups and WAL archive on the platform's hosts.",
+    "registry": "The registry's images. The agents' image is built again; push your own images again.",
+    "monitoring": "Prometheus' metrics and Alertmanager's silences.",
+    "neo4j": "Neo4j's databases. Restore a backup afterwards.",
+}
+#: Data that may exist on one host only.
+UNSHARED = {
+    "chroma": "The Chroma collections on {}. Restore a backup afterwards.",
+    "qdrant": "The Qdrant shards that had replicas only on {}.",
+    "agents": "The applications' local volumes on {}.",
+}
+
+
+def _check_hosts(found: Mapping[str, Facts], lost: Sequence[str]) -> None:
+    problems = []
+    for name, facts in found.items():
+        if name not in lost and facts.get("unreachable"):
+            problems.append(f"{name} is unreachable. Start it, or add it to recover_lost_hosts.")
+        elif name not in lost and not facts["installed"]:
+            problems.append(f"{name} has no installation of the platform. Add it to recover_lost_hosts.")
+        elif name in lost and facts.get("installed") and not facts["recovering"]:
+            problems.append(
+                f"{name} still has the platform's files. Remove it from recover_lost_hosts, or reinstall Debian."
+            )
+    if problems:
+        raise RecoveryError("\n".join(problems))
+
+
+def _other_losses(groups: Groups, lost: Sequence[str]) -> list[str]:
+    losses = [text for group, text in COPIED.items() if groups.get(group) and set(groups[group]) <= set(lost)]
+    for group, text in UNSHARED.items():
+        if hosts := [name for name in groups.get(group, ()) if name in lost]:
+            losses.append(text.format(", ".join(hosts)))
+    return losses
+
+
+def _cluster(group: str, found: Mapping[str, Facts], lost: Sequence[str], groups: Groups, addresses: Facts) -> Cluster:
+    survivors = {name: found[name]["clusters"][group] for name in groups[group] if name not in lost}
+    if not survivors:
+        raise RecoveryError(
+            "No member survived. Install it again and restore its backup; see docs/disaster-recovery.md."
+        )
+    for name, facts in survivors.items():
+        if "error" in facts:
+            raise RecoveryError(f"Cannot read the state of {name}: {facts['error']}")
+    return Cluster({name: addresses[name] for name in groups[group] if name in lost}, survivors, addresses)
+
+
+def recovery_plan(
+    found: Mapping[str, Facts], lost: Sequence[str], groups: Groups, addresses: Mapping[str, str]
+) -> dict[str, Any]:
+    """`found` has the result of recovery_info for every host. Raises RecoveryError."""
+    _check_hosts(found, lost)
+    waiting = [name for name in lost if found[name].get("unreachable")]
+    if any(found[name].get("recovering") for name in lost):
+        return {"report": [], "steps": [], "code": "", "resumed": True, "unreachable": waiting}
+    report, steps = [], []
+    for group, (title, code) in CLUSTERS.items():
+        if set(groups.get(group, ())) & set(lost):
+            try:
+                plan = code.plan(_cluster(group, found, lost, groups, addresses))
+            except RecoveryError as error:
+                raise RecoveryError(f"{title}: {error}") from error
+            report += [f"{title}: {plan.summary}", *(f"  Lost: {loss}" for loss in plan.losses or ["nothing."])]
+            steps += [{"cluster": group, "title": title, **asdict(step)} for step in plan.steps]
+    # Consul clients and Swarm workers also hold a name.
+    for group, title, arguments in (
+        ("consul_servers", "Consul", {"nodes": [short_name(name) for name in lost]}),
+        ("swarm_managers", "Swarm", {"addresses": [addresses[name] for name in lost]}),
+    ):
+        if groups.get(group) and not set(lost) <= set(groups[group]):
+            forgetting = [step["host"] for step in steps if step["cluster"] == group and step["action"] == "forget"]
+            host = (forgetting or groups[group])[0]
+            steps.append({"cluster": group, "title": title, "host": host, "action": "forget", "arguments": arguments})
+    if others := _other_losses(groups, lost):
+        report += ["Other data:", *(f"  Lost: {loss}" for loss in others)]
+    digest = hashlib.sha256(json.dumps([sorted(lost), report]).encode()).hexdigest()
+    return {"report": report, "steps": steps, "code": f"recover-{digest[:8]}", "resumed": False, "unreachable": waiting}

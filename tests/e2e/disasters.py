@@ -1,0 +1,94 @@
+"""Cold starts and the loss of two hosts in the three-host lab, while clients write. It runs only when it is named: pytest -s tests/e2e/disasters.py
+
+Losses are judged. Durations depend on the machine, so they are only printed.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import subprocess
+import sys
+import time
+
+import pytest
+
+from lab import converge, installed
+from lab.console import Console
+from tests.e2e.conftest import CHECKOUT
+from tests.e2e.ledger import eventually
+from tests.e2e.under_load import LAB, clients, docker, play, wait_until_healthy
+
+HOSTS = list(installed.HOSTS["small"])
+
+
+def on_host(host: str, *command: str) -> str:
+    """The output, which is empty if the command fails."""
+    return subprocess.run(
+        ["docker", "exec", LAB.container(host), *command], capture_output=True, text=True, check=False
+    ).stdout
+
+
+def agents_by_host() -> dict[str, int]:
+    filters = ["--filter=label=com.docker.swarm.service.name=ai-agent", "--filter=health=healthy"]
+    return {host: len(on_host(host, "docker", "ps", "--quiet", *filters).split()) for host in HOSTS}
+
+
+@pytest.mark.parametrize("first", HOSTS)
+def test_the_platform_returns_from_a_cold_start_by_itself(first):
+    with clients(timeout_seconds=10) as ledger:
+        ledger.wait_for_service()
+        subprocess.run(["docker", "kill", *map(LAB.container, HOSTS)], check=True, capture_output=True)
+        time.sleep(1)  # responses that were on their way
+        tasks, rows, started = len(ledger.finished), len(ledger.rows), time.monotonic()
+        for host in sorted(HOSTS, key=lambda host: host != first):
+            docker("start", host)
+        eventually(lambda: len(ledger.finished) > tasks and len(ledger.rows) > rows, "a finished task and a row", 600)
+        serving, placement = time.monotonic() - started, agents_by_host()
+        eventually(lambda: all(agents_by_host().values()), "an agent on every host", 600)
+        spread = time.monotonic() - started
+    print(
+        f"\nserving after {serving:.0f} s with {placement}, agents on every host after {spread:.0f} s: {ledger.figures()}"
+    )
+    assert ledger.losses() == {}
+    wait_until_healthy(meanwhile=ledger.insert_row)
+
+
+def refusal(*arguments: str) -> str:
+    """The output of a run of recover.yml that must fail."""
+    console = Console(LAB.directory, "disasters", 1)
+    with pytest.raises(converge.LabError):
+        converge.playbook(console, LAB, "recover.yml", *arguments, failure="refused")
+    return console.log_path.read_text()
+
+
+def test_the_platform_is_recovered_from_its_least_suitable_host():
+    """The survivor is PostgreSQL's asynchronous standby, which Patroni would never promote."""
+    members = json.loads(on_host(HOSTS[0], "patronictl", "-c", "/etc/patroni/config.yml", "list", "--format=json"))
+    (survivor,) = [member["Member"] for member in members if member["Role"] == "Replica"]
+    lost = [host for host in HOSTS if host != survivor]
+    option = ("-e", f"recover_lost_hosts={','.join(lost)}")
+    assert "still has the platform's files" in refusal(*option)
+
+    with clients(timeout_seconds=10) as ledger:
+        ledger.wait_for_service()
+        subprocess.run(["docker", "rm", "--force", "--volumes", *map(LAB.container, lost)], check=True)
+        destroyed = time.monotonic()
+    subprocess.run([sys.executable, "-m", "lab", "hosts"], cwd=CHECKOUT, env=os.environ | {"SIZE": "small"}, check=True)
+    plan = refusal(*option)
+    print(*re.findall(r"^(?:\w+: .*\.|Other data:|  Lost: .*)$", plan, re.MULTILINE), sep="\n")
+    assert f"Transactions that {survivor} had not received" in plan
+
+    started = time.monotonic()
+    play("recover.yml", *option, "-e", re.findall(r"recover_confirm=recover-\w{8}", plan)[-1])
+    print(f"\nrecover.yml took {time.monotonic() - started:.0f} s")
+    losses = ledger.losses()
+    print(f"lost: {losses}, of {len(ledger.accepted)} tasks and {len(ledger.rows)} rows")
+    # The plan announces the loss of the last writes, and of no earlier ones.
+    acknowledged = ledger.accepted | ledger.rows
+    assert [item for items in losses.values() for item in items if acknowledged[item] < destroyed - 5] == []
+    wait_until_healthy(meanwhile=ledger.insert_row)
+    with clients(timeout_seconds=10) as ledger:
+        ledger.wait_for_service()
+    assert ledger.losses() == {}

@@ -1,0 +1,117 @@
+"""What recover.yml plans, announces and refuses."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.sutazai.platform.plugins.filter.recovery_plan import recovery_plan
+
+BLANK = {"installed": False, "recovering": False}
+STANDBY = {"scope": "pg", "primary": False, "timeline": 1, "position": 10, "replayed_at": "12:00", "quorum": 0}
+FACTS = {
+    "consul_servers": {"node_id": "id"},
+    "rabbitmq": {"major_version": 4, "khepri": False},
+    "swarm_managers": {"written_at": 5},
+    "postgresql": STANDBY | {"leader": "a", "synchronous": ["b"]},
+}
+
+
+def plan(group, members="abc", lost="ab", hosts=None, groups=None, **changes):
+    found = {
+        name: BLANK if name in lost else {"installed": True, "clusters": {group: FACTS[group] | changes.get(name, {})}}
+        for name in {*members, *lost}
+    }
+    addresses = {name: f"10.0.0.{ord(name)}" for name in found}
+    return recovery_plan(found | (hosts or {}), list(lost), {group: list(members), **(groups or {})}, addresses)
+
+
+def steps(planned):
+    return [f"{step['host']} {step['action']}" for step in planned["steps"]]
+
+
+@pytest.mark.parametrize(
+    ("arguments", "problem"),
+    [
+        ({"hosts": {"a": {"installed": True, "recovering": False}}}, "a still has the platform's files"),
+        ({"hosts": {"c": {"unreachable": True}}}, "c is unreachable"),
+        ({"hosts": {"c": BLANK}}, "c has no installation"),
+        ({"lost": "abc"}, "RabbitMQ: No member survived"),
+        ({"c": {"error": "timed out"}}, "RabbitMQ: Cannot read the state of c: timed out"),
+        ({"c": {"khepri": True}}, "Khepri"),
+    ],
+)
+def test_refusals(arguments, problem):
+    refused = plan("rabbitmq", **arguments)
+    assert problem in refused["problem"]
+    assert "steps" not in refused
+
+
+def test_a_lost_host_without_a_new_machine_is_named_next_to_the_plan():
+    planned = plan("rabbitmq", hosts={"a": {"unreachable": True}})
+    assert (planned["unreachable"], planned["code"]) == (["a"], plan("rabbitmq")["code"])
+
+
+def test_no_quorum_is_forced_again_once_the_installation_has_started():
+    planned = plan("consul_servers", hosts={"a": {"installed": True, "recovering": True}})
+    assert (planned["resumed"], planned["steps"]) == (True, [])
+
+
+def test_all_surviving_consul_servers_get_the_same_peers_before_one_starts():
+    planned = plan("consul_servers", "abcde", "abc")
+    assert steps(planned) == ["d write_peers", "e write_peers", "d start", "e start", "d forget"]
+    assert [peer["address"] for peer in planned["steps"][1]["arguments"]["peers"]] == [
+        "10.0.0.100:8300",
+        "10.0.0.101:8300",
+    ]
+
+
+@pytest.mark.parametrize("group", ["consul_servers", "swarm_managers"])
+def test_a_cluster_with_a_majority_is_not_forced(group):
+    planned = plan(group, "abcde", "ab")
+    assert (steps(planned), planned["report"][1]) == (["c forget"], "  Lost: nothing.")
+
+
+def test_a_lost_client_is_removed_too():
+    assert plan("consul_servers", lost="z")["steps"][0]["arguments"] == {"nodes": ["z"]}
+
+
+def test_the_swarm_continues_from_the_manager_that_wrote_last():
+    planned = plan("swarm_managers", "abcde", "abc", e={"written_at": 6})
+    assert steps(planned) == ["e force_new_cluster", "d leave", "e forget"]
+    assert "10.0.0.100" in planned["steps"][-1]["arguments"]["addresses"]
+
+
+def test_rabbitmq_3_announces_the_loss_of_all_messages():
+    planned = plan("rabbitmq", c={"major_version": 3})
+    assert steps(planned) == ["c set_aside"]
+    assert "Lost: ALL queued messages" in planned["report"][1]
+
+
+@pytest.mark.parametrize(
+    ("facts", "loses"),
+    [
+        ({}, True),
+        ({"leader": "", "synchronous": []}, True),
+        ({"synchronous": ["b", "c"], "quorum": 1}, True),
+        ({"synchronous": ["c"]}, False),
+        ({"leader": "c"}, False),
+    ],
+)
+def test_postgresql_loses_nothing_only_if_the_survivor_has_every_commit(facts, loses):
+    planned = plan("postgresql", c=facts)
+    assert steps(planned) == ["c promote"]
+    assert planned["report"][1].endswith("last replayed commit, at 12:00." if loses else "nothing.")
+
+
+def test_the_most_advanced_postgresql_member_is_promoted_unless_one_leads():
+    assert steps(plan("postgresql", "abcd", d={"position": 11})) == ["d promote"]
+    assert steps(plan("postgresql", "abcd", c={"timeline": 2}, d={"position": 11})) == ["c promote"]
+    assert steps(plan("postgresql", "abcd", c={"primary": True})) == []
+
+
+def test_the_code_changes_with_the_announced_losses():
+    plain, with_backups = plan("postgresql"), plan("postgresql", groups={"backup": ["a", "b"], "registry": ["a", "c"]})
+    assert with_backups["report"][2:] == [
+        "Other data:",
+        "  Lost: PostgreSQL's backups and WAL archive on the platform's hosts.",
+    ]
+    assert plain["code"] != with_backups["code"]
