@@ -79,6 +79,10 @@
     - name: Clear the cached facts of the lost machines
       ansible.builtin.meta: clear_facts
 
+    # A strategy that keeps its interpreter, such as Mitogen, would remember that the new machines lack redis-py.
+    - name: Reset the connections
+      ansible.builtin.meta: reset_connection
+
 - name: Install the new machines and verify the platform
   ansible.builtin.import_playbook: site.yml
 

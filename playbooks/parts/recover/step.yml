@@ -7,7 +7,7 @@
   register: __recover_step
   when: inventory_hostname == __step.host
 
-- name: Print what the recovery step deleted
+- name: Print the objects that the recovery step deleted
   sutazai.platform.display_text:
     lines: "{{ __recover_step.deleted }}"
   when: __recover_step.deleted | default([]) | length > 0
