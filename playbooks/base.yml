@@ -21,3 +21,18 @@
   vars: {verify_role: pki, verify_hosts: all}
   when: not ansible_check_mode # there may be none yet
   tags: [never, base, pki]
+
+# Also only with the tag: in a whole run, memory.yml restarts these nodes.
+- name: Load renewed certificates in Qdrant
+  hosts: "{{ groups['qdrant'] | default([]) }}"
+  become: true
+  gather_facts: false
+  serial: 1
+  any_errors_fatal: true
+  tasks:
+    - name: Restart Qdrant if its certificates have changed
+      ansible.builtin.include_role:
+        name: sutazai.platform.qdrant
+        tasks_from: rotate_certificate
+        apply: {tags: [pki]}
+      tags: [never, pki]

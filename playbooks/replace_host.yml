@@ -112,3 +112,5 @@
 # a PostgreSQL member is made from the leader.
 - name: Deploy and verify the new machine
   ansible.builtin.import_playbook: ../site.yml
+  vars:
+    qdrant_replace_member: "{{ replace_host }}"

@@ -33,11 +33,15 @@ argument_specs:
         elements: str
         default: "{{ groups['qdrant'] }}"
       qdrant_founder:
-        description: >-
-          Bootstrap node, which the other nodes join. If this host loses its data, choose another bootstrap node before you reinstall the host.
-          Otherwise the host creates a second cluster.
+        description: Bootstrap node, which creates a new cluster. A node that is added later joins through the current leader.
         type: str
         default: "{{ qdrant_members | first }}"
+      qdrant_replace_member:
+        description: >-
+          Host that has lost its data, and whose old peer the role may remove from the cluster. The playbook C(replace_host) sets this option. Pass it
+          with C(-e), and do not keep it in the inventory.
+        type: str
+        default: ""
       qdrant_address:
         description: IP address at which clients and peers reach this node.
         type: str
@@ -59,10 +63,21 @@ argument_specs:
         type: str
         required: true
         no_log: true
+      qdrant_alternate_password:
+        description: Second API key with full access. Set this option only while you rotate O(main:qdrant_password).
+        type: str
+        default: ""
+        no_log: true
       qdrant_replicas:
         description: Default replication factor of new collections.
         type: int
         default: "{{ [2, qdrant_members | length] | min }}"
+      qdrant_write_consistency_factor:
+        description: >-
+          Default number of replicas that must apply a write before Qdrant acknowledges it, for new collections. With 3 replicas and a factor of 2,
+          every acknowledged write has two copies, and writes continue while one node is down.
+        type: int
+        default: 1
       qdrant_internal_login:
         description: Whether the nodes also require the API key from each other. Disable this option while you upgrade nodes that are older than 1.18.
         type: bool
@@ -100,18 +115,26 @@ argument_specs:
         type: str
         default: qdrant
       qdrant_wait_seconds:
-        description: Time to wait until a node lists all its peers, in seconds.
+        description: Time to wait until the cluster is healthy, in seconds. Allow time for a restarted node to load and recover its replicas.
         type: int
         default: 120
+      qdrant_transfer_seconds:
+        description: Time to wait until a replacement node has received all its replicas, in seconds.
+        type: int
+        default: 3600
   verify:
-    short_description: Check that the node lists all its peers and requires authentication
-    description: Checks that the node lists all its peers and requires authentication. Changes nothing.
+    short_description: Check the cluster's health and authentication
+    description: Checks that all nodes are ready and follow one leader, that no replica is dead or recovering, and that this node requires authentication.
     options: *options
   restart:
     short_description: Restart Qdrant on this host
-    description: Restarts Qdrant on this host. Run on one host at a time. Waits until the node has rejoined the cluster.
+    description: Restarts Qdrant if the other nodes are healthy, and waits until the node has recovered its replicas. Run on one host at a time.
+    options: *options
+  rotate_certificate:
+    short_description: Load a renewed certificate or CA bundle
+    description: Restarts Qdrant if its certificate or the CA bundle has changed since the last start. Run on one host at a time.
     options: *options
   drain:
     short_description: Stop Qdrant on this host
-    description: Stops Qdrant on this host. Run on one host at a time. The service starts again at the next boot.
+    description: Stops Qdrant if the other nodes are healthy. Run on one host at a time. The service starts again at the next boot.
     options: *options

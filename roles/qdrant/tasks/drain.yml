@@ -1,5 +1,7 @@
 ---
-# For one host at a time: the others have what it has.
+- name: Check that the Qdrant cluster can spare this node
+  ansible.builtin.import_tasks: spare.yml
+
 - name: Stop Qdrant
   sutazai.platform.clustered_service:
     name: qdrant

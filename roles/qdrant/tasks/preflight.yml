@@ -11,6 +11,8 @@
         Correct it, or leave it empty to use the publisher's checksum.
     - holds: "{{ qdrant_password | length >= 16 }}"
       otherwise: qdrant_password must have at least 16 characters. Set a longer password.
+    - holds: "{{ qdrant_alternate_password | length == 0 or qdrant_alternate_password | length >= 16 }}"
+      otherwise: qdrant_alternate_password must be empty or have at least 16 characters. Set a longer password.
     - holds: "{{ qdrant_members | length != 2 }}"
       otherwise: >-
         qdrant_members must have one host or at least three, but is {{ qdrant_members | join(', ') }}. Two nodes lose quorum if either fails. Add or
@@ -19,6 +21,9 @@
       otherwise: qdrant_founder must be one of qdrant_members ({{ qdrant_members | join(', ') }}), but is {{ qdrant_founder }}.
     - holds: "{{ 0 < qdrant_replicas | int <= qdrant_members | length }}"
       otherwise: qdrant_replicas must be between 1 and the number of nodes ({{ qdrant_members | length }}), but is {{ qdrant_replicas }}.
+    - holds: "{{ 1 <= qdrant_write_consistency_factor | int <= [qdrant_replicas | int, 1] | max }}"
+      otherwise: >-
+        qdrant_write_consistency_factor must be between 1 and the number of replicas ({{ qdrant_replicas }}), but is {{ qdrant_write_consistency_factor }}.
     - holds: "{{ 1 <= qdrant_memory_max_percent | int <= 100 }}"
       otherwise: qdrant_memory_max_percent must be between 1 and 100, but is {{ qdrant_memory_max_percent }}.
   loop_control:

@@ -6,8 +6,8 @@
     consul_service_name: "{{ qdrant_service }}"
     consul_service_port: "{{ qdrant_port }}"
     consul_service_checks:
-      - name: It answers
-        http: "{{ __qdrant_url }}/healthz"
+      - name: Qdrant is ready
+        http: "{{ __qdrant_url }}/readyz"
         tls_server_name: localhost
         interval: 10s
         timeout: 5s

@@ -1,35 +1,36 @@
 ---
-# In check mode a host may have none yet, and then there is nothing to judge.
-- name: Verify Qdrant's cluster membership and authentication
+# In check mode, Qdrant may not be installed yet.
+- name: Verify Qdrant's health and authentication
   when: not ansible_check_mode
-  module_defaults:
-    ansible.builtin.uri:
-      ca_path: "{{ qdrant_tls_ca_file }}"
-      use_proxy: false
-      timeout: 10
   block:
-    - name: Wait until the Qdrant node lists all its peers
-      ansible.builtin.uri:
-        url: "{{ __qdrant_url }}/cluster"
-        headers: {api-key: "{{ qdrant_password }}"}
+    - name: Query the health of the Qdrant cluster
+      sutazai.platform.qdrant_cluster_info:
+        members: "{{ __qdrant_members }}"
+        api_key: "{{ qdrant_password }}"
+        ca_file: "{{ qdrant_tls_ca_file }}"
+        wait_seconds: "{{ qdrant_wait_seconds }}"
       register: __qdrant_cluster
-      until: __qdrant_cluster.json.result.peers | default({}) | length == qdrant_members | length
-      retries: "{{ qdrant_wait_seconds | int // 2 }}"
-      delay: 2
-      no_log: true
 
-    - name: Check that Qdrant rejects unauthenticated requests
+    - name: Fail if the Qdrant cluster is unhealthy
+      ansible.builtin.assert:
+        that: __qdrant_cluster.problems | length == 0
+        quiet: true
+        fail_msg: "{{ __qdrant_cluster.problems | join(' ') }} Check `journalctl -u qdrant`."
+
+    - name: Send an unauthenticated request to Qdrant
       ansible.builtin.uri:
         url: "{{ __qdrant_url }}/collections"
-        status_code: [401, 403]
+        ca_path: "{{ qdrant_tls_ca_file }}"
+        use_proxy: false
+        timeout: 10
+        status_code: [200, 401, 403]
       register: __qdrant_without
-  rescue:
-    - name: Report the failed Qdrant health check
-      ansible.builtin.fail:
-        msg: >-
-          Qdrant on {{ inventory_hostname }}
-          {{ 'accepts unauthenticated requests' if __qdrant_without.status | default(-1) == 200
-          else 'does not respond at ' ~ __qdrant_url if __qdrant_cluster.status | default(-1) == -1
-          else 'returns HTTP ' ~ __qdrant_cluster.status ~ ' to a request for the cluster status' if __qdrant_cluster.status != 200
-          else 'lists only ' ~ __qdrant_cluster.json.result.peers | default({}) | length ~ ' of ' ~ qdrant_members | length ~ ' nodes' }}.
-          Check `journalctl -u qdrant`.
+      until: __qdrant_without is succeeded
+      retries: "{{ qdrant_wait_seconds | int // 10 }}"
+      delay: 2
+
+    - name: Fail if Qdrant accepts unauthenticated requests
+      ansible.builtin.assert:
+        that: __qdrant_without.status != 200
+        quiet: true
+        fail_msg: Qdrant on {{ inventory_hostname }} accepts unauthenticated requests. Run the playbook memory.

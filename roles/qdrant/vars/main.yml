@@ -13,9 +13,20 @@ __qdrant_peers: >-
   {%- set _ = found.update({host: 'https://' ~ ('[' ~ address ~ ']' if ':' in address else address) ~ ':' ~ qdrant_cluster_port}) -%}
   {%- endfor -%}
   {{ found }}
-# Once it knows a cluster, it ignores whom it should join.
-__qdrant_arguments: >-
-  --uri {{ __qdrant_peers[inventory_hostname] }}{{ '' if inventory_hostname == qdrant_founder else ' --bootstrap ' ~ __qdrant_peers[qdrant_founder] }}
+__qdrant_members: >-
+  {%- set found = [] -%}
+  {%- for host in qdrant_members -%}
+  {%- set address = qdrant_address if host == inventory_hostname else hostvars[host].qdrant_address | default(hostvars[host].platform_address) -%}
+  {%- set url = 'https://' ~ ('[' ~ address ~ ']' if ':' in address else address) ~ ':' ~ qdrant_port -%}
+  {%- set _ = found.append({'name': host, 'url': url, 'peer_uri': __qdrant_peers[host]}) -%}
+  {%- endfor -%}
+  {{ found }}
+# The bootstrap node comes first.
+__qdrant_other_members: "{{ ([qdrant_founder] + qdrant_members) | unique | reject('eq', inventory_hostname) | list }}"
+# A separate file, because a change of the bootstrap peer needs no restart.
+__qdrant_bootstrap_file: /etc/sutazai/qdrant/bootstrap.env
+# For gRPC and peer traffic, Qdrant reads these files only at startup.
+__qdrant_tls_files: ["{{ qdrant_tls_cert_file }}", "{{ qdrant_tls_ca_file }}"]
 __qdrant_settings:
   log_level: INFO
   telemetry_disabled: true
@@ -24,6 +35,7 @@ __qdrant_settings:
     snapshots_path: "{{ qdrant_data_directory }}/snapshots"
     collection:
       replication_factor: "{{ qdrant_replicas | int }}"
+      write_consistency_factor: "{{ qdrant_write_consistency_factor | int }}"
   service:
     host: "{{ qdrant_address }}"
     http_port: "{{ qdrant_port | int }}"
@@ -31,6 +43,7 @@ __qdrant_settings:
     enable_cors: false
     enable_tls: true
     api_key: "{{ qdrant_password }}"
+    alt_api_key: "{{ qdrant_alternate_password or none }}"
     enforce_internal_auth: "{{ qdrant_internal_login | bool }}"
     # Whoever has the password could have it fetch any address.
     enable_snapshot_url_recovery: false

@@ -37,7 +37,7 @@ def test_clients_and_members_need_tls_and_the_password():
     assert (service["enable_tls"], service["api_key"], service["enforce_internal_auth"]) == (True, PASSWORD, True)
     assert service["enable_snapshot_url_recovery"] is False and settings["telemetry_disabled"] is True
     assert cluster == {"enabled": True, "p2p": {"port": 6335, "enable_tls": True}}
-    assert settings["storage"]["collection"] == {"replication_factor": 2}
+    assert settings["storage"]["collection"] == {"replication_factor": 2, "write_consistency_factor": 1}
     assert {type(service[name]) for name in ("http_port", "grpc_port")} == {int}
 
 
@@ -48,14 +48,18 @@ def test_only_qdrant_reads_the_password():
     assert (holders[SETTINGS]["group"], holders[SETTINGS]["mode"]) == ("qdrant", "0640")
 
 
-def test_one_founds_the_cluster_and_the_others_join_it():
-    def start(name: str, **variables) -> str:
-        unit = written(inventory_hostname=name, **variables)[UNIT]["content"]
-        return next(line.partition(SETTINGS)[2].strip() for line in unit.splitlines() if line.startswith("ExecStart="))
+def test_the_unit_does_not_depend_on_the_bootstrap_peer():
+    unit = written()[UNIT]["content"]
+    assert f"{SETTINGS} --uri https://10.20.0.102:6335\n" in unit
+    assert unit == written(qdrant_founder="vectors-3")[UNIT]["content"]
 
-    assert start("vectors-1") == "--uri https://10.20.0.101:6335"
-    assert start("vectors-2") == "--uri https://10.20.0.102:6335 --bootstrap https://10.20.0.101:6335"
-    assert start("vectors-1", qdrant_founder="vectors-3").endswith("--bootstrap https://10.20.0.103:6335")
+
+def test_a_second_password_and_a_write_quorum_are_configured():
+    chosen = {"qdrant_alternate_password": "n" * 16, "qdrant_replicas": 3, "qdrant_write_consistency_factor": 2}
+    settings = yaml.safe_load(written(**chosen)[SETTINGS]["content"])
+    assert settings["service"]["alt_api_key"] == "n" * 16
+    assert settings["storage"]["collection"] == {"replication_factor": 3, "write_consistency_factor": 2}
+    assert yaml.safe_load(written()[SETTINGS]["content"])["service"]["alt_api_key"] is None
 
 
 def test_the_defaults_pass():
@@ -71,6 +75,8 @@ def test_the_defaults_pass():
         {"qdrant_members": MEMBERS[:2]},
         {"qdrant_founder": "vectors-9"},
         {"qdrant_replicas": 4},
+        {"qdrant_write_consistency_factor": 3},
+        {"qdrant_alternate_password": "short"},
     ],
 )
 def test_what_cannot_work_is_refused(wrong):
