@@ -10,6 +10,7 @@ import signal
 import time
 import uuid
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from servers_here import environment, messages_in, partition_worker, wait_for, worker, working
@@ -26,7 +27,7 @@ from sutazai_runtime.clients.state import State, connect, task_answer
 from sutazai_runtime.core.partitioning import partition_names
 from sutazai_runtime.core.routing import IN_ORDER, UNORDERED, TaskSettings
 from sutazai_runtime.core.settings import BrokerSettings, HistorySettings
-from sutazai_runtime.history import table
+from sutazai_runtime.history import retention, table
 from sutazai_runtime.history.table import insert
 from sutazai_runtime.schemas.erasure import Scope
 from sutazai_runtime.schemas.history import agent_uuid, messages_of, row_of
@@ -316,3 +317,67 @@ def test_a_database_that_hangs_is_away_for_all_who_ask_and_then_for_none(databas
         history.close()
 
     asyncio.run(run())
+
+
+def aged(database: Database, write, tenant: int, days: int, count: int) -> list[str]:
+    """Records tasks as the writer does, and backdates them."""
+    tasks = [str(uuid.uuid4()) for _ in range(count)]
+    assert write(*messages_of(row(task, tenant_id=tenant) for task in tasks)) == {}
+    update = "UPDATE {} SET created_at = created_at - %s * interval '1 day' WHERE task_id = ANY(%s::uuid[])"
+    for name in ("agent_data", "agent_data_overflow"):
+        database.sql(update.format(name), days, tasks)
+    return tasks
+
+
+def remaining(database: Database, tasks: list[str]) -> set[str]:
+    both = "SELECT task_id::text FROM agent_data UNION ALL SELECT task_id::text FROM agent_data_overflow"
+    return {task for (task,) in database.sql(both)} & set(tasks)
+
+
+def test_retention_deletes_only_expired_rows_of_the_workers(database, write, monkeypatch):
+    monkeypatch.setattr(retention, "BATCH_ROWS", 3)
+    database.sql(
+        """INSERT INTO agent_data (tenant_id, task_id, data, created_at)
+           SELECT 801, task_id, data::jsonb, created_at::timestamp
+           FROM (VALUES (NULL), (gen_random_uuid())) AS ids (task_id), (VALUES ('{"answer": {"request": "Why?"}}'), (NULL)) AS bodies (data),
+                (VALUES ('2001-01-01'), ('2999-01-01'), (NULL)) AS times (created_at)
+           WHERE task_id IS NULL UNION ALL
+           SELECT 801, gen_random_uuid(), '{"answer": {"request": "Why?"}}', at::timestamp
+           FROM unnest(ARRAY['2001-01-01', '2999-01-01', '2999-01-01', '2999-01-01']) AS at"""
+    )
+    expired, young = [], []
+    for tenant in (801, 802, 1801, 80001):  # the last tenant has no partition
+        expired += aged(database, write, tenant, 31, 7)
+        young += aged(database, write, tenant, 29, 5)
+    with contextlib.closing(Connection(settings_of(database, "history"), 30)) as connection:
+        with postgresql_server.connect(database.server.login()) as other_writer, other_writer.transaction():
+            other_writer.execute("SELECT pg_advisory_xact_lock(%s)", (retention.LOCK,))
+            assert retention.delete_expired(connection, 30) == 0
+        assert retention.delete_expired(connection, 30) == len(expired)
+        assert retention.delete_expired(connection, 30) == 0
+    assert remaining(database, expired + young) == set(young)
+    assert database.sql("SELECT count(*) FROM agent_data WHERE tenant_id = 801") == [(10 + 5,)]
+
+
+def test_retention_commits_each_batch_and_does_not_block_writers(database, write, monkeypatch):
+    monkeypatch.setattr(retention, "BATCH_ROWS", 2)
+    expired = aged(database, write, 803, 400, 9)
+    with (
+        contextlib.closing(Connection(settings_of(database, "history"), 60)) as connection,
+        ThreadPoolExecutor() as pool,
+    ):
+        with postgresql_server.connect(database.server.login()) as client, client.transaction():
+            client.execute("SELECT FROM agent_data WHERE task_id = %s FOR UPDATE", (expired[-1],))
+            deleting = pool.submit(retention.delete_expired, connection, 365)
+            wait_for(lambda: database.sql("SELECT 1 FROM pg_locks WHERE NOT granted"), "the deletion does not wait")
+            assert len(remaining(database, expired)) <= 2
+            young = aged(database, write, 803, 0, 1)
+        assert deleting.result() == len(expired)
+    assert remaining(database, expired + young) == set(young)
+
+
+def test_a_writer_applies_the_retention_period(database, write, variables, tmp_path):
+    expired, young = aged(database, write, 804, 400, 2), aged(database, write, 804, 300, 2)
+    assert retention.RetentionSettings().retention_days == 0
+    with writer(tmp_path, {**variables, "SUTAZAI_HISTORY_RETENTION_DAYS": "365"}):
+        wait_for(lambda: remaining(database, expired + young) == set(young), "the rows were not deleted")

@@ -6,6 +6,7 @@ import argparse
 import logging
 import signal
 import sys
+import threading
 from collections.abc import Sequence
 
 from pydantic import ValidationError
@@ -16,6 +17,7 @@ from sutazai_runtime.clients.state import State, connect
 from sutazai_runtime.core import tracing
 from sutazai_runtime.core.routing import TaskSettings
 from sutazai_runtime.core.settings import BrokerSettings, CannotStart, HistorySettings, RedisSettings
+from sutazai_runtime.history.retention import RetentionSettings, enforce
 from sutazai_runtime.history.writer import Writer
 
 # Of one batch. Nobody waits for it but the queue.
@@ -32,6 +34,7 @@ def main(arguments: Sequence[str] | None = None) -> None:
         settings = HistorySettings.load()
         if not settings.queue:
             raise CannotStart("SUTAZAI_HISTORY_QUEUE is not set. Set it to the name of the history queue")
+        days = RetentionSettings.load().retention_days
         tracing.start("history", tracing.TracingSettings.load())
         app = create_app(TaskSettings.load(), BrokerSettings.load())
         database, redis = Database(settings, STATEMENT_SECONDS), RedisSettings.load()
@@ -40,6 +43,8 @@ def main(arguments: Sequence[str] | None = None) -> None:
         sys.exit(f"The history writer cannot start: {error}")
     for number in (signal.SIGTERM, signal.SIGINT):
         signal.signal(number, lambda *_: writer.stop())
+    if days:
+        threading.Thread(target=enforce, args=(Database(settings, STATEMENT_SECONDS), days), daemon=True).start()
     writer.run()
     tracing.send()
 
