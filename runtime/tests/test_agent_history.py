@@ -47,6 +47,7 @@ class Kept:
             raise Away("10.20.0.41:6432 doesn't lead")
 
     async def find(self, task_id, may):
+        self.check()
         return {42: done(output="Long ago.", tenant=42)} if task_id in self.tasks.values() and may(42) else {}
 
     async def page(self, tenant, agent_id, before, most, most_bytes):
@@ -83,6 +84,13 @@ def test_a_task_is_found_when_redis_has_forgotten_it():
     unknown = "6f2c1a5e-0000-4000-8000-000000000009"
     assert ask(Kept(), path=f"/v1/tasks/{unknown}").json()["status"] == "pending"
     assert ask(None, path=f"/v1/tasks/{IDS[0]}").json()["status"] == "pending"
+
+
+def test_a_task_is_not_reported_as_pending_while_the_history_is_unavailable():
+    response = ask(Kept(away=1), path=f"/v1/tasks/{IDS[0]}")
+    assert (response.status_code, response.json()["task_id"]) == (503, IDS[0])
+    assert "Retry-After" in response.headers and "10.20.0.41" not in response.text
+    assert ask(Kept(away=1), path=f"/v1/tasks/{IDS[0]}", service=Forgetful(done())).json()["status"] == "done"
 
 
 @pytest.mark.parametrize("method", ["GET", "DELETE"])

@@ -308,7 +308,9 @@ def test_a_database_that_hangs_is_away_for_all_who_ask_and_then_for_none(databas
             asked = await asyncio.gather(*(history.some(1, None, None, 1) for _ in range(9)), return_exceptions=True)
             assert {type(each) for each in asked} == {Away}
             assert sum("too many" in str(each) for each in asked) == 3
-            assert await history.find(task, lambda _tenant: True) == {}
+            for _ in range(2):  # the second request does not reach the database
+                with pytest.raises(Away):
+                    await history.find(task, lambda _tenant: True)
         while True:
             with contextlib.suppress(Away):
                 await history.some(1, None, None, 1)

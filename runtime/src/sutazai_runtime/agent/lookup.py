@@ -9,6 +9,7 @@ from http import HTTPStatus
 from sutazai_runtime.agent.callers import Caller
 from sutazai_runtime.agent.handling import Outcome, Problem, parsed_id
 from sutazai_runtime.agent.service import Answer, Service
+from sutazai_runtime.clients.history.database import Away
 from sutazai_runtime.schemas.task import LARGEST_TENANT
 
 Permitted = Callable[[int], bool]
@@ -31,7 +32,12 @@ async def find(
         caller.require(tenant)
     found = await stored(service, task_id, tenant, caller.may)
     if history and not found:
-        found = dict(await history(task_id, caller.may if tenant is None else lambda each: each == tenant))
+        try:
+            found = dict(await history(task_id, caller.may if tenant is None else lambda each: each == tenant))
+        except Away as error:
+            log.warning("cannot read task results from the history: %s", error)
+            detail = "Redis has no result for this task, and the history database is unavailable. Retry later"
+            raise Problem(HTTPStatus.SERVICE_UNAVAILABLE, detail, task_id=task_id) from error
     if len(found) > 1:
         raise Problem(HTTPStatus.CONFLICT, "several tenants have a task with this ID. Add tenant_id", task_id=task_id)
     if not found:

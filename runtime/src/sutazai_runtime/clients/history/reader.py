@@ -24,8 +24,6 @@ MOST_WAITING = 32
 STATEMENT_SECONDS = 3.0
 # How long somebody waits, with all that comes before the statement.
 SECONDS = 5.0
-# The same for who asks about one task, which may just not be done yet.
-FIND_SECONDS = 1.0
 # After a failure it isn't asked for so long about single tasks.
 REST_SECONDS = 5.0
 
@@ -40,19 +38,19 @@ class History:
         self._rests_until = 0.0
 
     async def find(self, task_id: str, may: Callable[[int], bool]) -> dict[int, dict[str, Any]]:
-        """The results with this ID by tenant, for at most two permitted tenants. Empty while the database is unavailable."""
+        """The results with this ID by tenant, for at most two permitted tenants. Raises Away."""
 
         def find(database: Database) -> dict[int, dict[str, Any]]:
             tenants = [tenant for tenant in queries.tenants_with(database, task_id) if may(tenant)][:2]
             return {tenant: answer for tenant in tenants if (answer := queries.answer_of(database, tenant, task_id))}
 
         if time.monotonic() < self._rests_until:
-            return {}
+            raise Away("a recent query failed")
         try:
-            return await self._run(find, FIND_SECONDS)
+            return await self._run(find)
         except Away:
             self._rests_until = time.monotonic() + REST_SECONDS
-            return {}
+            raise
 
     async def page(
         self, tenant: int, agent_id: str | None, before: int, most: int, most_bytes: int
@@ -68,9 +66,8 @@ class History:
     def close(self) -> None:
         self._threads.shutdown(wait=False, cancel_futures=True)
 
-    async def _run(self, call: Callable[[Database], T], seconds: float = 0) -> T:
+    async def _run(self, call: Callable[[Database], T]) -> T:
         """Raises Away."""
-        seconds = seconds or SECONDS
         with self._lock:
             if self._busy >= MOST_WAITING:
                 raise Away("too many requests are waiting for the database")
@@ -80,9 +77,9 @@ class History:
         future.add_done_callback(self._free)
         try:
             with tracing.part("postgresql"):
-                return await asyncio.wait_for(asyncio.wrap_future(future), seconds)
+                return await asyncio.wait_for(asyncio.wrap_future(future), SECONDS)
         except TimeoutError as error:
-            raise Away(f"PostgreSQL did not respond within {seconds:g} s") from error
+            raise Away(f"PostgreSQL did not respond within {SECONDS:g} s") from error
 
     def _free(self, _future: Future[Any]) -> None:
         with self._lock:
