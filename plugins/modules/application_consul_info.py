@@ -51,11 +51,13 @@ from ansible_collections.sutazai.platform.plugins.module_utils.consul.api import
     ConsulApi,
     Refused,
     Unreachable,
+    patiently,
 )
 
 
-def passes(consul: ConsulApi, service: str) -> bool:
-    response = consul.get(f"/v1/health/service/{quote(service)}?passing=true")
+def passes(consul: ConsulApi, service: str, deadline: float) -> bool:
+    path = f"/v1/health/service/{quote(service)}?passing=true"
+    response = patiently(lambda: consul.get(path), deadline - time.monotonic())
     return not response.retriable and bool(consul.demand(response, f"Cannot read the health of {service}").data)
 
 
@@ -71,7 +73,7 @@ def main() -> None:
     consul, missing = ConsulApi(module.params), module.params["services"]
     deadline = time.monotonic() + module.params["wait_seconds"]
     try:
-        while missing := [service for service in missing if not passes(consul, service)]:
+        while missing := [service for service in missing if not passes(consul, service, deadline)]:
             if time.monotonic() >= deadline:
                 module.fail_json(
                     msg=f"These services have no passing instance in Consul, so their routes do not work: "

@@ -130,6 +130,16 @@ def health(engine: Engine, members: list[dict[str, Any]]) -> tuple[list[dict[str
     return [asdict(node) for node in model.named(nodes, wanted)], model.problems(nodes, wanted)
 
 
+def daemon_info(engine: Engine, deadline: float) -> dict[str, Any]:
+    while True:
+        try:
+            return dict(engine.get("/info")) if engine.there() else {}
+        except (EngineRefused, EngineUnreachable):
+            if time.monotonic() >= deadline:
+                raise
+        time.sleep(1)
+
+
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
@@ -153,8 +163,9 @@ def main() -> None:
     wanted = module.params
     engine = Engine(wanted["socket"])
     result: dict[str, Any] = {"changed": False, "ipvs": has_ipvs()}
+    deadline = time.monotonic() + wanted["wait_seconds"]
     try:
-        local = model.local_of(engine.get("/info") if engine.there() else {})
+        local = model.local_of(daemon_info(engine, deadline))
         result.update(running=engine.there(), local=asdict(local))
         if wanted["join_tokens"]:
             tokens = engine.get("/swarm")["JoinTokens"]
@@ -162,7 +173,6 @@ def main() -> None:
     except (EngineRefused, EngineUnreachable) as failure:
         module.fail_json(msg=str(failure), **result)
     if wanted["members"]:
-        deadline = time.monotonic() + wanted["wait_seconds"]
         while True:
             nodes, problems = health(engine, wanted["members"])
             if not problems or time.monotonic() >= deadline:

@@ -206,11 +206,17 @@ def main() -> None:
         module.exit_json(**result)
     try:
         while True:
-            present = find_service(engine, given["name"])
-            result["exists"] = present is not None
-            state, problems = (
-                state_of(engine, present) if present else ({}, [f"The service {given['name']} does not exist."])
-            )
+            try:
+                present = find_service(engine, given["name"])
+                result["exists"] = present is not None
+                state, problems = (
+                    state_of(engine, present) if present else ({}, [f"The service {given['name']} does not exist."])
+                )
+            except (EngineRefused, EngineUnreachable):  # for example during a leader election
+                if time.monotonic() >= deadline:
+                    raise
+                time.sleep(1)
+                continue
             result.update(state)
             if given["demand"] or not problems or time.monotonic() >= deadline:
                 break

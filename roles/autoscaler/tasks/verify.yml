@@ -7,6 +7,9 @@
       ansible.builtin.command:
         argv: "{{ ['systemctl', 'is-active'] + __autoscaler_units }}"
       register: __autoscaler_active
+      until: "'activating' not in __autoscaler_active.stdout_lines | default([])" # systemd is restarting a unit
+      retries: "{{ autoscaler_wait_seconds }}"
+      delay: 1
       changed_when: false # it only asks
 
     - name: Wait until the autoscaler serves metrics

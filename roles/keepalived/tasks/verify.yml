@@ -3,8 +3,17 @@
 - name: Verify that exactly one host holds the virtual IP address
   when: not ansible_check_mode
   block:
+    - name: Set the deadline of the virtual IP address check
+      ansible.builtin.set_fact:
+        __keepalived_deadline: "{{ now().timestamp() + keepalived_wait_seconds | int }}"
+
     - name: Find the hosts that hold the virtual IP address
       ansible.builtin.include_tasks: verify_holders.yml
+
+    - name: Fail unless exactly one host holds the virtual IP address
+      ansible.builtin.assert:
+        that: __keepalived_everywhere.results | map(attribute='stdout') | select | length == 1
+        quiet: true
   rescue:
     - name: Report why the virtual IP address check failed
       ansible.builtin.fail:

@@ -66,3 +66,19 @@ def test_nvidia_uvm_is_loaded_only_where_the_driver_is_installed():
 def test_invalid_settings_are_rejected(name, value):
     (message,) = errors(role(**{name: value}))
     assert message.startswith(name)
+
+
+@pytest.mark.parametrize(
+    ("response", "passes"),
+    [
+        ({"_debug_info": {"rendered_template": "<|im_start|>system\nRespond in French.<|im_end|>"}}, True),
+        ({"_debug_info": {"rendered_template": "Hello"}}, False),
+        ({"error": '"minilm" does not support chat'}, True),
+        ({"error": "template: unexpected EOF"}, False),
+    ],
+)
+def test_a_chat_model_must_render_the_system_message(response: dict[str, object], passes: bool) -> None:
+    made = role(item={"json": response})
+    tasks = made.loader.load_from_file(str(made.directory / "tasks/verify.yml"), trusted_as_template=True)
+    (block,) = (task["block"] for task in tasks if task["name"] == "Verify the chat templates")
+    assert made.templar.evaluate_conditional(block[-1]["ansible.builtin.assert"]["that"]) == passes
