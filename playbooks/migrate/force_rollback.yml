@@ -48,5 +48,9 @@
     - name: Print the next step
       ansible.builtin.debug:
         msg: >-
-          Keep clients away from the new platform. When it is up again, run rollback.yml -e migration_back_to=1. It fences the new platform, returns
-          its messages, and reports the data that only it has.
+          Keep clients away from the new platform. When it is up again, run rollback.yml -e migration_back_to={{ 1 if __in_phase_2 else 2 }}.
+          That playbook fences the new platform{{ ', returns its messages,' if 'rabbitmq' in __migration_components else '' }} and reports the data
+          that only the new platform has.
+      vars:
+        # These components switch in phase 2, and the stores in phase 3.
+        __in_phase_2: "{{ __migration_components | intersect(['rabbitmq', 'traffic']) | length > 0 }}"

@@ -392,6 +392,19 @@ def test_a_switch_that_is_killed_after_both_commits_is_continued_or_rolled_back(
     assert db.same("orders") == 3
 
 
+def test_phase_3_continues_after_a_rollback_that_is_killed_after_both_commits(db: Database) -> None:
+    db.run("publish copy switch")
+    with before("note_opening", kill), pytest.raises(KeyboardInterrupt):
+        db.run("-switch")
+    db.sql("old", "INSERT INTO orders (note) VALUES ('after')")
+    db.run("reserve switch")
+    with db.client() as client:
+        assert client.info.port == db.servers["new"].port
+        client.execute("INSERT INTO orders (note) VALUES ('switched')")
+    db.run("compare")
+    assert db.sql("old", "SELECT count(*) FROM orders WHERE note IN ('after', 'switched')") == [(2,)]
+
+
 def test_a_forced_rollback_opens_the_old_server_and_keeps_the_rows_of_both(db: Database) -> None:
     new = db.servers["new"]
     db.run("publish copy switch")

@@ -189,11 +189,14 @@ class Switch:
             refuse_forced(source)
             if is_closed(source):
                 return {"done": True}
+            incomplete = opposite_is_incomplete(source, target, self.now, self.then)
+        if incomplete:
+            self.complete_opposite()
+        with sessions(self.now.publisher, self.now.subscriber) as (source, target):
             require_copy(target, self.now)
             try:
                 self.prepare(source, target)
-                self.slots.keep(self.then.name)
-                self.create_slot(target)
+                self.create_patroni_slot(target)
                 standbys = self.slots.standbys()
             except Exception:
                 self.drop(self.then)
@@ -201,6 +204,10 @@ class Switch:
         # Ansible masks passwords in results, so the password "postgres" would corrupt the name "postgresql-2".
         slot_name, *names = (b64encode(name.encode()).decode() for name in (self.then.name, *standbys))
         return {"changed": True, "done": True, "reserved": [{"slot": slot_name, "standby": name} for name in names]}
+
+    def complete_opposite(self) -> None:
+        """PgBouncer's file may already point to this switch's target, so PgBouncer must not reload it yet."""
+        Switch(self.then, self.now, {**self.given, "poolers": []}, self.slots).run()
 
     def unrehearse(self) -> dict[str, Any]:
         """Removes what a killed rehearsal has left."""
@@ -253,9 +260,13 @@ class Switch:
         if self.then.publisher.name == "old":
             self.create_slot(target)
             return
+        self.create_patroni_slot(target)
+        self.slots.wait_for_standbys(target)
+
+    def create_patroni_slot(self, target: Session) -> None:
+        """Patroni drops a slot that is not in its configuration, so the slot is declared first."""
         self.slots.keep(self.then.name)
         self.create_slot(target)
-        self.slots.wait_for_standbys(target)
 
     def create_slot(self, target: Session) -> None:
         if not slot(target, self.then):
@@ -453,7 +464,7 @@ def switch(now: Way, then: Way, given: dict[str, Any], slots: Slots) -> dict[str
             "done": True,
             "says": [f"The {now.subscriber.name} server already accepts the writes."],
         }
+    cutover = Switch(now, then, given, slots)
     if incomplete:
-        # PgBouncer's file already points to this switch's target, so PgBouncer must not reload it yet.
-        Switch(then, now, {**given, "poolers": []}, slots).run()
-    return Switch(now, then, given, slots).run()
+        cutover.complete_opposite()
+    return cutover.run()

@@ -12,6 +12,6 @@
   when:
     - __migration_back or __first.name != 'switch' or __migration.state.steps[__first.id].status | default('') != 'begun'
     # The old broker has no consumers until the rollback has started the old containers.
-    - not (migration_step.id == 'rabbitmq.switch' and 'containers.stop' in __migration.due | map(attribute='id'))
+    - not (migration_step.id == 'rabbitmq.switch' and __migration_starts_old_containers)
   vars:
     __first: "{{ __migration.due | first }}"

@@ -52,6 +52,7 @@ __migration_groups:
 __migration_configured: "{{ __migration_plan | map(attribute='id') | map('split', '.') | map('first') | unique }}"
 __migration_only: "{{ [migration_only | default([])] | flatten | join(',') | split(',') | map('trim') | select | list }}"
 __migration_components: "{{ __migration_configured | select('in', __migration_only or __migration_configured) }}"
+__migration_starts_old_containers: "{{ __migration_back and 'containers.stop' in __migration.due | map(attribute='id') }}"
 __migration_file: "{{ ['migration', migration_name | default('')] | select | join('-') }}"
 __migration_prefix: "sutazai/{{ __migration_file }}"
 __migration_copier: "{{ groups['redis_copier'] | first }}"

@@ -1,7 +1,7 @@
 ---
 - name: Run the RabbitMQ step unless check mode lacks the old consumers
   vars:
-    __without_consumers: "{{ ansible_check_mode and migration_step.name == 'switch' and 'containers.stop' in __migration.due | map(attribute='id') }}"
+    __without_consumers: "{{ ansible_check_mode and migration_step.name == 'switch' and __migration_starts_old_containers }}"
   block:
     - name: Run or roll back step {{ migration_step.id }}
       ansible.builtin.import_tasks: module.yml
