@@ -96,6 +96,11 @@ class Client:
         reply.text, reply.usage, reply.end = found["choices"][0]["message"]["content"], found["usage"], COMPLETE
         return reply
 
+    async def embed(self, text: str) -> list[float]:
+        body = {"model": "default", "input": text}
+        async with self.http.post("/v1/embeddings", json=body, raise_for_status=True) as response:
+            return list((await response.json())["data"][0]["embedding"])
+
     async def stream(
         self, messages: Messages, max_tokens: int, reply: Reply | None = None, resume: bool = False, **more: Any
     ) -> Reply:

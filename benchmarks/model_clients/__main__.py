@@ -74,7 +74,7 @@ def main() -> None:
     lab = ModelLab()
     LOGS.mkdir(parents=True, exist_ok=True)
     variables = environment(lab)
-    checker = Checker(variables)
+    checker = Checker(lab)
     for name in names:
         runs = kept(RESULTS) | {name: run_client(name, variables, checker)}
         keep(RESULTS, runs, page(runs))

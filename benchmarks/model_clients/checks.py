@@ -2,37 +2,31 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 import math
-import ssl
-import urllib.request
 from collections.abc import Callable
 from typing import Any
 
+from benchmarks.common.model_client import user
+from benchmarks.common.model_lab import ModelLab
 from benchmarks.model_clients.install import SCRIPTS
 
 WORKS = "works"
 TASK = json.loads((SCRIPTS / "task.json").read_text(encoding="utf-8"))
 CITIES, TEXTS = TASK["cities"], TASK["texts"]
-CHAT = {"messages": [{"role": "user", "content": TASK["question"]}], "max_tokens": TASK["tokens"]}
+
+
+async def references(lab: ModelLab) -> tuple[str, list[list[float]]]:
+    """The expected chat output, and the vector of each text."""
+    async with lab.edge() as edge:
+        reply = await edge.chat(user(TASK["question"]), TASK["tokens"])
+        return reply.required().text, [await edge.embed(text) for text in TEXTS]
 
 
 class Checker:
-    def __init__(self, variables: dict[str, str]) -> None:
-        self._variables = variables
-        self._text = self._post("chat/completions", CHAT)["choices"][0]["message"]["content"]
-        self._vectors = [self._post("embeddings", {"input": text})["data"][0]["embedding"] for text in TEXTS]
-
-    def _post(self, route: str, body: dict[str, Any]) -> Any:
-        request = urllib.request.Request(  # noqa: S310 (the lab's HTTPS address)
-            f"{self._variables['OPENAI_BASE_URL']}/{route}",
-            json.dumps({"model": "default", **body}).encode(),
-            {"Authorization": f"Bearer {self._variables['OPENAI_API_KEY']}", "Content-Type": "application/json"},
-        )
-        tls = ssl.create_default_context(cafile=self._variables["SSL_CERT_FILE"])
-        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=tls))
-        with opener.open(request, timeout=120) as response:
-            return json.load(response)
+    def __init__(self, lab: ModelLab) -> None:
+        self._text, self._vectors = asyncio.run(references(lab))
 
     def chat(self, text: str) -> bool:
         return bool(text) and text == self._text
