@@ -22,7 +22,7 @@
   when: not ansible_check_mode # there may be none yet
   tags: [never, base, pki]
 
-# Also only with the tag: in a whole run, memory.yml restarts these nodes.
+# Also only with a tag: in a whole run, memory.yml restarts these nodes.
 - name: Load renewed certificates in Qdrant
   hosts: "{{ groups['qdrant'] | default([]) }}"
   become: true
@@ -34,5 +34,5 @@
       ansible.builtin.include_role:
         name: sutazai.platform.qdrant
         tasks_from: rotate_certificate
-        apply: {tags: [pki]}
-      tags: [never, pki]
+        apply: {tags: [base, pki]}
+      tags: [never, base, pki]
