@@ -71,6 +71,7 @@ nav:
       - frameworks.md
       - usage.md
       - memory.md
+      - qdrant.md
       - history.md
       - postgresql.md
       - redis.md

@@ -56,6 +56,7 @@ celery_history_user: history
 celery_history_password: ""
 celery_history_queue: history
 celery_history_writers: 2
+celery_history_retention_days: 0
 celery_memory_shards: "{{ __celery_memory.here }}"
 celery_memory_leaving: "{{ __celery_memory.leaving }}"
 celery_memory_rule: rendezvous

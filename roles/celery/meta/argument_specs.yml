@@ -255,6 +255,10 @@ argument_specs:
           others add redundancy.
         type: int
         default: 2
+      celery_history_retention_days:
+        description: Age at which recorded tasks are deleted from the history, in days. With 0, the history keeps all tasks.
+        type: int
+        default: 0
       celery_memory_shards:
         description: >-
           Chroma shards that store agent memory, as a mapping from shard name to URL. The default is the hosts of the group C(chroma). If empty, agent

@@ -10,6 +10,8 @@
       otherwise: celery_pools must define at least one worker for {{ inventory_hostname }}. Add a pool with queues, or raise celery_partition_copies.
     - holds: "{{ __celery_names | unique | length == __celery_names | length }}"
       otherwise: celery_pools must not have a pool named history, because the history writer uses that name. Rename the pool.
+    - holds: "{{ 0 <= celery_history_retention_days | int <= 36500 }}"
+      otherwise: celery_history_retention_days must be between 0 and 36500, but is {{ celery_history_retention_days }}.
     - holds: "{{ celery_history_writers | int >= 1 }}"
       otherwise: celery_history_writers must be at least 1, but is {{ celery_history_writers }}.
     - holds: "{{ celery_time_limit_seconds | int >= 1 }}"

@@ -122,6 +122,10 @@ def test_the_first_hosts_write_the_history_where_there_is_one(tmp_path):
         if "@history" in entry["path"] and "content" in entry
     ]
     assert "-m sutazai_runtime.history -n %i-${INVOCATION_ID}@%H" in unit
+    assert "RETENTION" not in unit
+    limited = role(**kept, celery_history_retention_days=90).value("__celery_drop_ins")
+    assert any("SUTAZAI_HISTORY_RETENTION_DAYS=90\n" in entry.get("content", "") for entry in limited)
+    assert errors(role(**kept, celery_history_retention_days=-1))
     units = {
         "celery-worker@.service": by_path(made.value("__celery_files"))["/etc/systemd/system/celery-worker@.service"][
             "content"
