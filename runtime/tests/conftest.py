@@ -2,6 +2,7 @@
 
 from collector import collector
 from hypothesis import settings
+from memory_database import empty_memory, memory_server
 from scripted_models import scripted
 from servers_here import broker, broker_settings, model_server, redis_settings, tls_broker_settings, topology
 
@@ -9,6 +10,8 @@ __all__ = [
     "broker",
     "broker_settings",
     "collector",
+    "empty_memory",
+    "memory_server",
     "model_server",
     "redis_settings",
     "scripted",

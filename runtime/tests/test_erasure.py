@@ -367,7 +367,7 @@ def test_the_report_names_absent_and_failed_stores(state, monkeypatch):
     assert [store["state"] for store in report["stores"].values()] == ["absent", "erased", "absent", "absent"]
     with chroma_servers.imitated(1) as (server,):
         server.status = 503
-        down = shards_of(MemorySettings(shards={"memory-1": server.url}, patience_seconds=0))
-        report = erasure.report_of(erasure.Erasure(Scope(tenant_id=960), state, down, None, None).run())
+        with erasure.memory_eraser(MemorySettings(shards={"memory-1": server.url}, patience_seconds=0)) as down:
+            report = erasure.report_of(erasure.Erasure(Scope(tenant_id=960), state, down, None, None).run())
     assert report["complete"] is False and "memory-1" not in json.dumps(report)
     assert [store["state"] for store in report["stores"].values()] == ["failed", "skipped", "skipped", "skipped"]

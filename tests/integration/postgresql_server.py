@@ -32,6 +32,16 @@ def installed() -> list[Path]:
     return sorted(path.parent for path in Path("/usr/lib/postgresql").glob("*/bin/initdb"))
 
 
+def with_pgvector() -> Path | None:
+    """The programs of a PostgreSQL that has pgvector: those in PGVECTOR_POSTGRESQL_BIN, or Debian's."""
+    if programs := os.environ.get("PGVECTOR_POSTGRESQL_BIN"):
+        return Path(programs)
+    share = Path("/usr/share/postgresql")
+    return next(
+        (each for each in installed() if (share / each.parent.name / "extension/vector.control").exists()), None
+    )
+
+
 class Server:
     """A server of our own, on the loopback address and in a directory of its own."""
 
@@ -89,10 +99,24 @@ class Server:
         self._as_account("pg_ctl", "--pgdata", self.data, "--mode", "immediate", "--wait", "stop")
         self._as_account("pg_ctl", "--pgdata", self.data, "--log", self.directory / "log", "--wait", "start")
 
-    def stop(self) -> None:
+    def follow(self, primary: Server) -> None:
+        """Replaces the data with a copy of the primary's, and starts as its standby."""
+        self.kill()
+        configuration = (self.data / "postgresql.conf").read_bytes()
+        shutil.rmtree(self.data)
+        source = f"--dbname=host=127.0.0.1 port={primary.port} user=postgres"
+        self._as_account("pg_basebackup", source, "--pgdata", self.data, "-R", "--checkpoint=fast", "--no-sync")
+        (self.data / "postgresql.conf").write_bytes(configuration)
+        self._as_account("pg_ctl", "--pgdata", self.data, "--log", self.directory / "log", "--wait", "start")
+        self.started = True
+
+    def kill(self) -> None:
         if self.started:
             self._as_account("pg_ctl", "--pgdata", self.data, "--mode", "immediate", "--wait", "stop")
             self.started = False
+
+    def stop(self) -> None:
+        self.kill()
         shutil.rmtree(self.directory)
 
     def login(self) -> dict:

@@ -9,7 +9,6 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from sutazai_runtime.clients import model_call
-from sutazai_runtime.clients.memory.passages import Memory
 from sutazai_runtime.clients.models.ollama import HttpBackend
 from sutazai_runtime.clients.models.openai import OpenAiBackend
 from sutazai_runtime.clients.state import State, agent_state, task_answer
@@ -17,7 +16,7 @@ from sutazai_runtime.core import tracing
 from sutazai_runtime.core.settings import CannotStart, InferenceSettings
 from sutazai_runtime.schemas.chat import usage
 from sutazai_runtime.schemas.messages import Chat
-from sutazai_runtime.schemas.task import Backend, TaskRequest
+from sutazai_runtime.schemas.task import Backend, MemoryStore, TaskRequest
 
 
 class EchoBackend:
@@ -25,7 +24,7 @@ class EchoBackend:
 
     name = model = embedding_model = "echo"
 
-    def __init__(self, service_seconds: float = 0, memory: Memory | None = None) -> None:
+    def __init__(self, service_seconds: float = 0, memory: MemoryStore | None = None) -> None:
         self.service_seconds, self.memory = service_seconds, memory
 
     def generate(self, request: TaskRequest) -> str:
@@ -53,7 +52,7 @@ class EchoBackend:
         return model_call.counted(vectors, sum(len(text.split()) for text in texts))
 
 
-def backend_of(settings: InferenceSettings, memory: Memory | None = None) -> Backend:
+def backend_of(settings: InferenceSettings, memory: MemoryStore | None = None) -> Backend:
     if settings.backend == "echo":
         return EchoBackend(settings.service_seconds, memory)
     if not settings.model:

@@ -113,8 +113,15 @@ class InferenceSettings(Settings):
 class MemorySettings(Settings):
     model_config = SettingsConfigDict(env_prefix="SUTAZAI_MEMORY_")
 
+    store: Literal["chroma", "postgresql", "chroma_to_postgresql"] = Field("chroma", description="where passages are")
+    nodes: Addresses = Field([], description="host:port of each PgBouncer or PostgreSQL; the primary is detected")
+    database: str = "sutazai_memory"
+    username: str = "sutazai_memory"
+    password_file: Path | None = None
+    tls: bool = Field(True, description="whether connections to PostgreSQL use TLS")
+    require_standby: bool = Field(False, description="reject writes while PostgreSQL has no synchronous standby")
     shards: dict[str, str] = Field(
-        {}, description="URLs of the Chroma servers by name; if empty, agent memory is disabled"
+        {}, description="URLs of the Chroma servers by name; without any, the store chroma disables agent memory"
     )
     leaving: dict[str, str] = Field({}, description="shards that are being drained")
     rule: Literal["rendezvous", "modulo"] = Field("rendezvous", description="how collections are assigned to shards")
@@ -122,7 +129,7 @@ class MemorySettings(Settings):
     cert_file: Path | None = Field(None, description="client certificate")
     key_file: Path | None = None
     timeout_seconds: float = Field(10, gt=0, description="timeout of each request")
-    patience_seconds: float = Field(5, ge=0, description="how long to retry an unavailable shard")
+    patience_seconds: float = Field(5, ge=0, description="how long to retry an unavailable server")
 
 
 def read_secret(path: Path | None, setting: str) -> str:

@@ -1,1 +1,1 @@
-"""The program that rebalances agent memory across the Chroma shards."""
+"""The programs that rebalance the Chroma shards and manage the memory database."""

@@ -123,7 +123,9 @@ def plain(task: TaskRequest) -> TaskRequest:
 
 def memory_here(backend: Backend) -> MemoryStore:
     if backend.memory is None:
-        raise Refused("agent memory is not configured. Add hosts to the inventory group chroma and run site.yml")
+        raise Refused(
+            "agent memory is not configured. Set celery_memory_store to postgresql (docs/memory.md) and run site.yml"
+        )
     return backend.memory
 
 

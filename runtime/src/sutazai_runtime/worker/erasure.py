@@ -13,9 +13,8 @@ from celery.utils.log import get_task_logger
 
 from sutazai_runtime.clients.erasure.dead_letters import erase_dead_letters
 from sutazai_runtime.clients.erasure.marks import mark
-from sutazai_runtime.clients.erasure.memory import erase_memory
+from sutazai_runtime.clients.erasure.memory import Eraser, memory_eraser
 from sutazai_runtime.clients.erasure.results import Unattributed, erase_results
-from sutazai_runtime.clients.memory.shards import Shards, shards_of
 from sutazai_runtime.clients.results import result_of
 from sutazai_runtime.clients.state import State, connect
 from sutazai_runtime.clients.task_keys import TaskKeys
@@ -44,11 +43,11 @@ class Erasure:
         self,
         scope: Scope,
         state: State,
-        shards: Shards | None,
+        erase_memory: Eraser | None,
         history: Rows | None,
         dead_letters: Callable[[Scope], int] | None,
     ) -> None:
-        self._scope, self._state, self._shards = scope, state, shards
+        self._scope, self._state, self._erase_memory = scope, state, erase_memory
         self._history, self._dead_letters = history, dead_letters
         self._marked_at = 0.0
 
@@ -76,13 +75,13 @@ class Erasure:
         time.sleep(max(0, at + CLOCK_SECONDS - time.time()))
 
     def _memory(self) -> int | None:
-        if not self._shards:
+        if not self._erase_memory:
             return None
         result = self._result()
-        deleted = erase_memory(self._shards, self._scope, result)
+        deleted = self._erase_memory(self._scope, result)
         # A search that was submitted after the first mark may have copied a passage, and the rebalancer may have moved a collection.
         self._mark()
-        return deleted + erase_memory(self._shards, self._scope, result)
+        return deleted + self._erase_memory(self._scope, result)
 
     def _result(self) -> Mapping[str, Any] | None:
         """The result of the task to erase, with its `agent` if that is known."""
@@ -149,8 +148,8 @@ def register_erasure(app: Celery) -> None:
             if time.time() - (keys.submitted_at or 0) > LATEST_START_SECONDS:
                 report = {"status": "failed", "complete": False, "reason": "no worker was free. Repeat the request"}
             else:
-                shards = shards_of(memory) if memory.shards else None
-                report = report_of(Erasure(scope, state, shards, rows, letters if dead_letters else None).run())
+                with memory_eraser(memory) as eraser:
+                    report = report_of(Erasure(scope, state, eraser, rows, letters if dead_letters else None).run())
             log.info("erasure of %r: %s", scope, report)
             owner = {"tenant": scope.tenant_id, "agent": ""}
             write_one(state, Answer(keys, report | owner, who_waits(task.request)))

@@ -1,15 +1,40 @@
-"""Erases passages from every Chroma shard, including leaving shards and the copies of a move."""
+"""Erases passages from PostgreSQL and from every Chroma shard, including leaving shards and the copies of a move."""
 
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Mapping
+import functools
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 from sutazai_runtime.clients.memory.chroma import Collection, Gone
-from sutazai_runtime.clients.memory.passages import STORED_AT, STORED_BY, collection_name
-from sutazai_runtime.clients.memory.shards import COPY, Shards
+from sutazai_runtime.clients.memory.passages import STORED_AT, STORED_BY, Memory, collection_name
+from sutazai_runtime.clients.memory.shards import COPY, Shards, shards_of
+from sutazai_runtime.core.settings import MemorySettings
 from sutazai_runtime.schemas.erasure import CannotErase, Scope
+
+Eraser = Callable[[Scope, Mapping[str, Any] | None], int]
+
+
+@contextlib.contextmanager
+def memory_eraser(settings: MemorySettings) -> Iterator[Eraser | None]:
+    """None if the platform has no memory."""
+    if settings.store == "chroma":
+        yield functools.partial(erase_memory, shards_of(settings)) if settings.shards else None
+        return
+    # psycopg is an optional dependency.
+    from sutazai_runtime.clients.memory.database import Database
+    from sutazai_runtime.clients.memory.moving import MovingMemory
+    from sutazai_runtime.clients.memory.postgresql import PostgresqlMemory
+
+    with contextlib.closing(Database(settings)) as database:
+        postgresql = PostgresqlMemory(database)
+        if settings.store == "postgresql":
+            yield postgresql.erase
+        else:
+            shards = shards_of(settings)
+            moving = MovingMemory(Memory(shards), postgresql)
+            yield functools.partial(moving.erase, functools.partial(erase_memory, shards))
 
 
 def erase_memory(shards: Shards, scope: Scope, result: Mapping[str, Any] | None) -> int:

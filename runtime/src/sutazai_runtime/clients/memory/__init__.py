@@ -1,1 +1,1 @@
-"""Agent memory: text passages and their embeddings in sharded Chroma servers."""
+"""Agent memory: text passages and their embeddings, in PostgreSQL or in sharded Chroma servers."""

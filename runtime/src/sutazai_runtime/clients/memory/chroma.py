@@ -150,6 +150,18 @@ class Collection:
             offset += len(page)
         return found
 
+    def numbers(self, field: str) -> dict[str, float]:
+        """Each record's number in this metadata field, or 0, by ID."""
+        found: dict[str, float] = {}
+        while True:
+            wanted = {"limit": 25 * PAGE, "offset": len(found), "include": ["metadatas"]}
+            page = self.server.ask("POST", f"/{self.id}/get", wanted)
+            if not (
+                new := {key: about for key, about in zip(page["ids"], page["metadatas"] or ()) if key not in found}
+            ):
+                return found
+            found |= {key: float((about or {}).get(field, 0)) for key, about in new.items()}
+
     def ids_with(self, field: str, value: str) -> list[str]:
         """The IDs of the records whose metadata has this value."""
         return list(self.server.ask("POST", f"/{self.id}/get", {"where": {field: value}, "include": []})["ids"])

@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import contextlib
+import re
 import time
 from collections.abc import Mapping, Sequence
 
 from sutazai_runtime.clients.memory.chroma import Collection, Gone, Record
 from sutazai_runtime.clients.memory.shards import COPY, Shards, shards_of
 from sutazai_runtime.core.errors import Refused, Unavailable
-from sutazai_runtime.core.settings import MemorySettings
-from sutazai_runtime.schemas.task import Found
+from sutazai_runtime.core.settings import CannotStart, MemorySettings
+from sutazai_runtime.schemas.task import LARGEST_TENANT, Found, MemoryStore
 
 # How often a collection is looked for again that was moved before it could be asked.
 ATTEMPTS = 5
@@ -22,6 +23,14 @@ STORED_BY = "task_id"
 def collection_name(tenant_id: int, agent_id: str) -> str:
     """Chroma rejects names with a colon or two consecutive dots. The escapes keep different agent IDs apart."""
     return f"{tenant_id}-{agent_id.replace('_', '_u').replace(':', '_c').replace('..', '._d')}-passages"
+
+
+def owner_of(name: str) -> tuple[int, str] | None:
+    """The tenant and the agent of a collection, or None if the collection is not an agent's memory."""
+    if not (parts := re.fullmatch(r"([1-9][0-9]*)-(.+)-passages", name)):
+        return None
+    owner = int(parts[1]), parts[2].replace("_d", ".").replace("_c", ":").replace("_u", "_")
+    return owner if owner[0] <= LARGEST_TENANT and collection_name(*owner) == name else None
 
 
 class Memory:
@@ -99,5 +108,18 @@ def _same_model(there: Collection, model: str) -> None:
         )
 
 
-def memory_of(settings: MemorySettings) -> Memory | None:
-    return Memory(shards_of(settings)) if settings.shards else None
+def memory_of(settings: MemorySettings) -> MemoryStore | None:
+    chroma = Memory(shards_of(settings)) if settings.shards else None
+    if settings.store == "chroma":
+        return chroma
+    # psycopg is an optional dependency.
+    from sutazai_runtime.clients.memory.database import Database
+    from sutazai_runtime.clients.memory.moving import MovingMemory
+    from sutazai_runtime.clients.memory.postgresql import PostgresqlMemory
+
+    postgresql = PostgresqlMemory(Database(settings))
+    if settings.store == "postgresql":
+        return postgresql
+    if chroma is None:
+        raise CannotStart("SUTAZAI_MEMORY_SHARDS is empty, but the store chroma_to_postgresql needs the Chroma shards")
+    return MovingMemory(chroma, postgresql)

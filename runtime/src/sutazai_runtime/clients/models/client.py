@@ -12,12 +12,12 @@ import httpx
 
 from sutazai_runtime.clients import model_call
 from sutazai_runtime.clients.host_client import HostClient
-from sutazai_runtime.clients.memory.passages import Memory
 from sutazai_runtime.clients.models.interruptible import InterruptibleTransport
 from sutazai_runtime.clients.models.servers import ModelServers, error_for
 from sutazai_runtime.core import tracing
 from sutazai_runtime.core.errors import InvalidRequest, Refused, Unavailable
 from sutazai_runtime.core.settings import InferenceSettings
+from sutazai_runtime.schemas.task import MemoryStore
 
 Found = TypeVar("Found")
 INCOMPLETE = "the model server closed the stream before the output was complete"
@@ -67,7 +67,7 @@ class ModelClient:
     #: The start of each request's path.
     _prefix = ""
 
-    def __init__(self, settings: InferenceSettings, memory: Memory | None = None) -> None:
+    def __init__(self, settings: InferenceSettings, memory: MemoryStore | None = None) -> None:
         self.model, self._url, self.memory = settings.model, httpx.URL(settings.url), memory
         self.embedding_model = settings.embedding_model or settings.model
         self._settings = settings

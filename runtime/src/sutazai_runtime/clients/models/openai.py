@@ -8,7 +8,6 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from sutazai_runtime.clients import model_call
-from sutazai_runtime.clients.memory.passages import Memory
 from sutazai_runtime.clients.models.client import (
     INCOMPLETE,
     ModelClient,
@@ -21,13 +20,13 @@ from sutazai_runtime.core.errors import TooLong, Unavailable
 from sutazai_runtime.core.settings import InferenceSettings
 from sutazai_runtime.schemas.chat import Output
 from sutazai_runtime.schemas.messages import ANY_OBJECT, Chat, Message
-from sutazai_runtime.schemas.task import TaskRequest
+from sutazai_runtime.schemas.task import MemoryStore, TaskRequest
 
 
 class OpenAiBackend(ModelClient):
     name = "openai"
 
-    def __init__(self, settings: InferenceSettings, memory: Memory | None = None) -> None:
+    def __init__(self, settings: InferenceSettings, memory: MemoryStore | None = None) -> None:
         super().__init__(settings, memory)
         self._prefix = self._url.path.rstrip("/")
 
