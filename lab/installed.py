@@ -112,9 +112,12 @@ def container_settings(settings: Settings, addresses: Mapping[str, str]) -> dict
 
 
 def models() -> list[dict[str, Any]]:
-    """The model of a new inventory with short responses: on two shared cores, a long one takes 20 seconds."""
-    model = builds.models()[0]
-    return [{**model, "parameters": {**model["parameters"], "num_predict": RESPONSE_TOKENS}}]
+    """The models of a new inventory with short responses: on two shared cores, a long one takes 20 seconds."""
+    chat, embedding = builds.models()
+    return [
+        {**chat, "parameters": {**chat["parameters"], "num_predict": RESPONSE_TOKENS}},
+        {**embedding, "kind": "embedding"},
+    ]
 
 
 def write_variables(settings: Settings, generated: Mapping[str, object]) -> None:

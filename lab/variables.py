@@ -55,6 +55,7 @@ SECRETS = {
     "flower_rabbitmq_password": _password,
     "celery_history_password": _password,
     "agent_history_password": _password,
+    "celery_memory_password": _password,
     "flower_password": _password,
     "registry_password": _password,
     "prometheus_password": _password,

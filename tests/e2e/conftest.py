@@ -139,6 +139,11 @@ class Platform:
         return str(next(iter(self.nodes.values())).variables[name])
 
     @property
+    def has_memory(self) -> bool:
+        stores = {node.variables.get("celery_memory_store", "chroma") for node in self.group("agents")}
+        return bool(self.group("chroma") or stores - {"chroma"})
+
+    @property
     def has_consul(self) -> bool:
         return bool(self.groups.get("consul_servers"))
 

@@ -1,8 +1,9 @@
-"""Clients that write tasks and rows while something happens to the platform, and that record what was acknowledged."""
+"""Clients that write tasks, rows and passages while something happens to the platform, and that record what was acknowledged."""
 
 from __future__ import annotations
 
 import contextlib
+import functools
 import http.client
 import itertools
 import json
@@ -21,6 +22,9 @@ CLIENTS = 4
 PAUSE_SECONDS = 3
 RESULT_SECONDS = 30
 ROWS_PER_SECOND = 5
+MEMORY_PAUSE_SECONDS = 1
+# A search returns at most 50 passages, so one search lists all that an agent has.
+PASSAGES_PER_AGENT = 50
 RETRY_AFTER_SECONDS = 0.5
 PATIENCE_SECONDS = 300
 
@@ -59,9 +63,12 @@ class Edge:
 
 
 class Ledger:
-    """Sends tasks, every other one asynchronously, and repeats a failed request once. Inserts rows one by one."""
+    """Sends tasks, every other one asynchronously, and repeats a failed request once. Inserts rows one by one.
 
-    def __init__(self, edge: Edge, postgresql_hosts: list[str], password: str) -> None:
+    With `memory`, one more client stores passages, and another searches them.
+    """
+
+    def __init__(self, edge: Edge, postgresql_hosts: list[str], password: str, memory: bool = False) -> None:
         self.edge = edge
         self.database = {"host": ",".join(postgresql_hosts), "port": "6432", "dbname": "application"}
         self.database |= {"user": "application", "password": password}
@@ -72,9 +79,15 @@ class Ledger:
         self.failed: list[list[str]] = []  # the reasons of both attempts
         self.retried = 0
         self.rows: dict[int, float] = {}
+        self.memory = memory
+        self.passages: dict[int, float] = {}
+        self.searches: list[float] = []  # when a search succeeded
+        self.not_found: set[int] = set()  # acknowledged passages that a successful search lacked
         self._stop = threading.Event()
         self._threads = [threading.Thread(target=self._send_tasks, args=(client,)) for client in range(CLIENTS)]
         self._threads.append(threading.Thread(target=self._insert_rows))
+        if memory:
+            self._threads += [threading.Thread(target=each) for each in (self._store_passages, self._search_passages)]
         self._numbers, self._row_numbers = itertools.count(), itertools.count()
 
     def __enter__(self) -> Ledger:
@@ -95,10 +108,14 @@ class Ledger:
             thread.join()
 
     def wait_for_service(self) -> None:
-        """Until five more tasks have finished and five more rows are written."""
+        """Until five more tasks have finished and five more rows are written, and the memory has served two more stores and searches."""
+        passages, searches = len(self.passages) + 2, len(self.searches) + 2
         tasks, rows = len(self.finished) + 5, len(self.rows) + 5
         eventually(lambda: len(self.finished) >= tasks, "finished tasks")
         eventually(lambda: len(self.rows) >= rows, "written rows")
+        if self.memory:
+            eventually(lambda: len(self.passages) >= passages, "stored passages")
+            eventually(lambda: len(self.searches) >= searches, "successful searches")
 
     def _connect(self) -> psycopg.Connection:
         limits = {"connect_timeout": 2, "tcp_user_timeout": 3000, "keepalives_idle": 1, "keepalives_interval": 1}
@@ -152,6 +169,33 @@ class Ledger:
             connection.execute("INSERT INTO e2e_ledger VALUES (%s, %s)", (self.run, number))
             self.rows[number] = time.monotonic()
 
+    def _ask_memory(self, path: str, agent: int, **body: object) -> dict | None:
+        """The result, or None if the request failed or has not finished."""
+        request = {"tenant_id": 7, "agent_id": f"ledger-{self.run}-{agent}", **body}
+        status, text = self.edge.request("POST", f"/v1/memory/{path}", request)
+        return json.loads(text) if status == 200 else None
+
+    def _store_passages(self) -> None:
+        numbers = itertools.count()
+        while not self._stop.wait(MEMORY_PAUSE_SECONDS):
+            number = next(numbers)
+            passage = {"id": str(number), "text": f"Room {number} is free."}
+            if self._ask_memory("passages", number // PASSAGES_PER_AGENT, passages=[passage]):
+                self.passages[number] = time.monotonic()
+
+    def _search(self, agent: int) -> bool:
+        """Whether the search succeeded. It must return every passage that was acknowledged before it."""
+        expected = {number for number in list(self.passages) if number // PASSAGES_PER_AGENT == agent}
+        result = self._ask_memory("search", agent, prompt="Which room is free?", limit=PASSAGES_PER_AGENT)
+        if result:
+            self.not_found |= expected - {int(passage["id"]) for passage in result["passages"]}
+        return bool(result)
+
+    def _search_passages(self) -> None:
+        while not self._stop.wait(MEMORY_PAUSE_SECONDS):
+            if self._search(max(list(self.passages), default=0) // PASSAGES_PER_AGENT):
+                self.searches.append(time.monotonic())
+
     def _select(self, query: str) -> set[object]:
         with self._connect() as connection:
             return {row[0] for row in connection.execute(query, (self.run,))}
@@ -165,11 +209,13 @@ class Ledger:
             history -= self._select("SELECT task_id::text FROM agent_data WHERE starts_with(task_id::text, %s)")
             time.sleep(1)
         rows = set(self.rows) - self._select("SELECT number FROM e2e_ledger WHERE run = %s")
-        found = {"results": results, "history rows": history, "rows": rows}
+        for agent in {number // PASSAGES_PER_AGENT for number in list(self.passages)}:
+            eventually(functools.partial(self._search, agent), "a successful search")
+        found = {"results": results, "history rows": history, "rows": rows, "passages": self.not_found}
         return {kind: sorted(missing) for kind, missing in found.items() if missing}
 
     def figures(self) -> dict[str, float]:
-        return {
+        figures: dict[str, float] = {
             "tasks acknowledged": len(self.accepted),
             "after a retry": self.retried,
             "failed twice": len(self.failed),
@@ -178,3 +224,8 @@ class Ledger:
             "longest gap in model responses, s": longest_gap(self.finished),
             "longest gap in rows, s": longest_gap(list(self.rows.values())),
         }
+        if self.memory:
+            figures["passages acknowledged"] = len(self.passages)
+            figures["longest gap in stored passages, s"] = longest_gap(list(self.passages.values()))
+            figures["longest gap in searches, s"] = longest_gap(self.searches)
+        return figures

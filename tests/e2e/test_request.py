@@ -104,8 +104,8 @@ def test_an_answered_task_is_in_its_tenants_history(ask, platform):
 
 
 def test_an_agent_remembers_what_it_was_told(ask, platform):
-    if not platform.group("chroma"):
-        pytest.skip("no chroma in this inventory")
+    if not platform.has_memory:
+        pytest.skip("no memory in this inventory")
     agent = {"tenant_id": 42, "agent_id": "e2e-memory"}
     told, question = "The pool opens at 7.", {"prompt": "The pool opens at 7."}
     status, stored = ask(

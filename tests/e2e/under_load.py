@@ -48,11 +48,11 @@ def wait_until_healthy(meanwhile=lambda: None) -> None:
     eventually(healthy, "a healthy platform", 600)
 
 
-def clients(timeout_seconds: float) -> Ledger:
+def clients(timeout_seconds: float, memory: bool = False) -> Ledger:
     secrets, ca_file = yaml.safe_load(LAB.secrets_file.read_text()), str(LAB.state / "pki" / "ca.crt")
     members = [LAB.address(host.index) for host in inventory.load(*LAB.host_files) if "postgresql" in host.groups]
     edge = Edge(LAB.address(installed.VIP_INDEX), ca_file, secrets["gateway_api_key"], timeout_seconds)
-    return Ledger(edge, members, secrets["patroni_application_password"])
+    return Ledger(edge, members, secrets["patroni_application_password"], memory)
 
 
 def docker(verb: str, host: str) -> None:
@@ -76,7 +76,7 @@ def leader_first(platform) -> list[str]:
 def test_a_killed_host_loses_nothing(position, leader_first, platform):
     host = leader_first[position]
     led = leads(platform.nodes[host])
-    with clients(timeout_seconds=10) as ledger:
+    with clients(timeout_seconds=10, memory=platform.has_memory) as ledger:
         ledger.wait_for_service()
         docker("kill", host)
         try:
@@ -107,7 +107,7 @@ RESTARTED_UNITS = {
 @pytest.mark.parametrize("component", RESTARTED_UNITS)
 def test_a_rolling_restart_fails_no_request(platform, component):
     before = start_times(platform, RESTARTED_UNITS[component])
-    with clients(timeout_seconds=60) as ledger:
+    with clients(timeout_seconds=60, memory=platform.has_memory) as ledger:
         ledger.wait_for_service()
         play("rolling_restart.yml", "-e", f"rolling_restart_component={component}")
         ledger.wait_for_service()
@@ -118,7 +118,7 @@ def test_a_rolling_restart_fails_no_request(platform, component):
     assert [name for name in before if after[name] == before[name]] == []
 
 
-def test_growth_to_five_hosts_fails_no_request():
+def test_growth_to_five_hosts_fails_no_request(platform):
     path = LAB.inventory / "hosts.yml"
     hosts = yaml.safe_load(path.read_text())
     for name, index in NEW_HOSTS.items():
@@ -127,7 +127,7 @@ def test_growth_to_five_hosts_fails_no_request():
             hosts["all"]["children"][group]["hosts"][name] = None
     path.write_text(yaml.safe_dump(hosts, sort_keys=False))
     subprocess.run(["env", "SIZE=small", sys.executable, "-m", "lab", "hosts"], cwd=CHECKOUT, check=True)
-    with clients(timeout_seconds=60) as ledger:
+    with clients(timeout_seconds=60, memory=platform.has_memory) as ledger:
         ledger.wait_for_service()
         play("scale.yml")
         ledger.wait_for_service()

@@ -10,7 +10,7 @@ import pytest
 import yaml
 
 from tests.integration.modules import run_ansible
-from tests.integration.postgresql_server import CHECKOUT, Server, connect, installed
+from tests.integration.postgresql_server import CHECKOUT, Server, connect, installed, with_pgvector
 from tests.odd_passwords import ODD
 
 pytestmark = pytest.mark.skipif(not installed(), reason="no /usr/lib/postgresql/*/bin: install postgresql")
@@ -107,3 +107,17 @@ def test_workers_and_agents_get_what_the_history_needs(server, tmp_path):
         with pytest.raises(psycopg.errors.InsufficientPrivilege):
             connection.execute(insert)
     assert "changed=0" in keep(server, tmp_path, *given, **tables)
+
+
+def test_workers_get_a_memory_database_with_pgvector_where_it_is_installed(tmp_path):
+    server = Server(with_pgvector() or installed()[-1])
+    clients = {"agents": {"hosts": {"agent-1": {"celery_memory_store": "postgresql", "celery_memory_password": ODD}}}}
+    packages = {"__patroni_pgvector_packages": ["pgvector"] if with_pgvector() else []}
+    try:
+        keep(server, tmp_path, [], [], clients, **packages)
+        with connect({**server.login(), "login_db": "sutazai_memory", "login_user": "sutazai_memory"}) as connection:
+            connection.execute("CREATE TABLE passages ()")
+            extensions = connection.execute("SELECT FROM pg_extension WHERE extname = 'vector'").rowcount
+            assert extensions == (1 if with_pgvector() else 0)
+    finally:
+        server.stop()

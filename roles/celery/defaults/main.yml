@@ -57,6 +57,11 @@ celery_history_password: ""
 celery_history_queue: history
 celery_history_writers: 2
 celery_history_retention_days: 0
+celery_memory_store: chroma
+celery_memory_password: ""
+celery_memory_nodes: "{{ celery_history_nodes }}"
+celery_memory_require_standby: "{{ __celery_has_spare_standby }}"
+celery_memory_abandon: false
 celery_memory_shards: "{{ __celery_memory.here }}"
 celery_memory_leaving: "{{ __celery_memory.leaving }}"
 celery_memory_rule: rendezvous

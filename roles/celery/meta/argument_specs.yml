@@ -259,10 +259,41 @@ argument_specs:
         description: Age at which recorded tasks are deleted from the history, in days. With 0, the history keeps all tasks.
         type: int
         default: 0
+      celery_memory_store:
+        description:
+          - Where agent memory is stored. New inventories set V(postgresql). With V(chroma) and no shards, agent memory is disabled.
+          - V(chroma_to_postgresql) uses both stores while C(move_memory.yml) moves the data.
+        type: str
+        choices: [chroma, postgresql, chroma_to_postgresql]
+        default: chroma
+      celery_memory_password:
+        description: >-
+          Password of the PostgreSQL user C(sutazai_memory), which owns the database of the same name. The C(patroni) role creates both. Required
+          unless O(celery_memory_store) is V(chroma).
+        type: str
+        no_log: true
+        default: ""
+      celery_memory_nodes:
+        description: PgBouncer endpoints of the memory database, as C(host:port), one for each PostgreSQL host.
+        type: list
+        elements: str
+        default: "{{ celery_history_nodes }}"
+      celery_memory_require_standby:
+        description: >-
+          Whether a write to the memory database is acknowledged only after a synchronous standby has it. The default is true if the group
+          C(postgresql) has at least 3 hosts and C(patroni_synchronous_mode) is not V(off).
+        type: bool
+        default: "{{ __celery_has_spare_standby }}"
+      celery_memory_abandon:
+        description: >-
+          Allows a change of O(celery_memory_store) after which agents no longer find their passages. The passages stay in the previous store, where
+          erasures do not reach them. Set it for one run only.
+        type: bool
+        default: false
       celery_memory_shards:
         description: >-
-          Chroma shards that store agent memory, as a mapping from shard name to URL. The default is the hosts of the group C(chroma). If empty, agent
-          memory is disabled. Keep a shard's name when its address changes.
+          Chroma shards that store agent memory, as a mapping from shard name to URL. The default is the hosts of the group C(chroma). Ignored if
+          O(celery_memory_store) is V(postgresql). Keep a shard's name when its address changes.
         type: dict
         default: "{{ __celery_memory.here }}"
       celery_memory_leaving:
@@ -339,6 +370,12 @@ argument_specs:
       Rebalances agent memory across the Chroma shards. Run on one host. Each collection that is on the wrong shard is copied to its assigned shard.
       After the copy is verified, workers switch to the copy and the original is deleted. Reads and writes continue during the move. If the run is
       interrupted, run it again.
+    options: *options
+  move_memory:
+    short_description: Move agent memory from Chroma to PostgreSQL
+    description: >-
+      Moves agent memory from Chroma to PostgreSQL. Run on one host, after all workers run with O(celery_memory_store=chroma_to_postgresql). Each
+      agent is copied, verified and switched, and then its collection is deleted. If the run is interrupted, run it again.
     options: *options
   rotate_accept:
     short_description: Configure the workers with both the new and the old RabbitMQ password

@@ -8,8 +8,9 @@
     SUTAZAI_SETTINGS_FILE: "{{ __celery_settings_file }}"
   register: __celery_moved
   changed_when: __celery_moved.stdout_lines | default([]) | length > 1
+  when: __celery_memory_chroma
 
 - name: Print the number of moved collections
   ansible.builtin.debug:
     msg: "{{ __celery_moved.stdout_lines | length - 1 }} of {{ (__celery_moved.stdout_lines | last | from_json).collections }} collections have moved"
-  when: not ansible_check_mode
+  when: __celery_memory_chroma and not ansible_check_mode

@@ -5,17 +5,18 @@
 - name: Create the Celery system user
   ansible.builtin.import_tasks: install.yml
   tags: [celery, celery_install]
-- name: Check for removed Chroma shards
-  ansible.builtin.include_tasks:
-    file: memory.yml
-    apply: {tags: [celery, celery_configure]}
-  when: celery_memory_shards | length > 0
+- name: Check that agents keep their memory
+  ansible.builtin.import_tasks: memory.yml
   tags: [celery, celery_configure]
 - name: Count the model servers' slots
   ansible.builtin.import_tasks: model_slots.yml
   tags: [celery, celery_configure]
 - name: Configure the workers
   ansible.builtin.import_tasks: configure.yml
+  tags: [celery, celery_configure]
+- name: Set up the memory database
+  ansible.builtin.import_tasks: memory_database.yml
+  when: __celery_memory_database
   tags: [celery, celery_configure]
 - name: Start and enable the workers
   ansible.builtin.import_tasks: service.yml

@@ -1,24 +1,43 @@
 ---
-# A shard that workers forget has nothing that anybody finds again.
+# Workers that lose track of a store or a shard would report "no passages" as a success.
 - name: Check whether the workers are already configured
   ansible.builtin.stat:
     path: "{{ __celery_settings_file }}"
   register: __celery_former
 
-- name: Read the workers' current list of Chroma shards
+- name: Read the workers' current settings
   ansible.builtin.slurp:
     src: "{{ __celery_settings_file }}"
   register: __celery_former_settings
   when: __celery_former.stat.exists
 
-- name: Fail if a Chroma shard was removed without moving its data
+- name: Fail if agents would lose their memory
   ansible.builtin.assert:
-    that: __forgotten | length == 0
+    that: item.holds
+    fail_msg: "{{ item.otherwise }}"
     quiet: true
-    fail_msg: >-
-      Nothing was changed. These Chroma shards are no longer in the inventory but may still hold agent memory: {{ __forgotten | join(', ') }}. Add the hosts to
-      the group chroma_removed and run playbooks/scale_memory.yml to move their collections. Then remove the hosts from the inventory.
-  vars:
-    __known: "{{ __celery_former_settings.content | b64decode | regex_findall(\"(?m)^SUTAZAI_MEMORY_SHARDS='(.*)'$\") }}"
-    __forgotten: "{{ __known | map('from_json') | map('list') | flatten | difference(celery_memory_shards | list) | difference(celery_memory_leaving | list) }}"
-  when: __celery_former.stat.exists
+  loop:
+    - holds: "{{ __celery_forgotten_shards | length == 0 }}"
+      otherwise: >-
+        Nothing was changed. These Chroma shards are no longer in the inventory but may still hold agent memory: {{ __celery_forgotten_shards | join(', ') }}.
+        Add the hosts to the group chroma_removed and run playbooks/scale_memory.yml to move their collections. Then remove the hosts from the inventory.
+    - holds: "{{ celery_memory_abandon | bool or not __celery_hides_memory }}"
+      otherwise: >-
+        celery_memory_store is {{ celery_memory_store }}, but the workers use {{ __celery_former_store }}, so agents would no longer find their passages.
+        {{ 'Set it to chroma_to_postgresql and run move_memory.yml (docs/memory.md).' if __celery_former_store == 'chroma'
+        else 'Set it back to ' ~ __celery_former_store ~ '.' }} To give up the passages, run once with -e celery_memory_abandon=true.
+  loop_control:
+    label: "{{ 'passed' if item.holds else item.otherwise | truncate(60) }}"
+  when: not item.holds
+  any_errors_fatal: true
+
+- name: Check that the move from Chroma is complete
+  ansible.builtin.command:
+    argv: "{{ ['runuser', '-u', __celery_user, '--'] + __celery_memory_admin + ['check-moved'] }}"
+    chdir: "{{ __celery_home }}"
+  environment:
+    SUTAZAI_SETTINGS_FILE: "{{ __celery_settings_file }}"
+  changed_when: false # only reads
+  check_mode: false
+  when: __celery_former_store == 'chroma_to_postgresql' and celery_memory_store == 'postgresql' and not celery_memory_abandon | bool
+  any_errors_fatal: true

@@ -32,6 +32,12 @@
       otherwise: >-
         celery_inference_timeout_seconds ({{ celery_inference_timeout_seconds }}) must be less than celery_time_limit_seconds
         ({{ celery_time_limit_seconds }}). Otherwise a task is killed while it waits for the model.
+    - holds: "{{ not __celery_memory_database or celery_memory_password | length > 0 }}"
+      otherwise: celery_memory_password must be set when celery_memory_store is {{ celery_memory_store }}. Add a new password to the vault.
+    - holds: "{{ not __celery_memory_database or celery_memory_nodes | length > 0 }}"
+      otherwise: celery_memory_nodes must not be empty when celery_memory_store is {{ celery_memory_store }}. Add hosts to the group postgresql.
+    - holds: "{{ celery_memory_store != 'chroma_to_postgresql' or celery_memory_shards | length > 0 }}"
+      otherwise: celery_memory_store is chroma_to_postgresql, but the group chroma has no hosts. If the move is complete, set it to postgresql.
     - holds: "{{ celery_rabbitmq_nodes | length > 0 }}"
       otherwise: celery_rabbitmq_nodes must not be empty. Add hosts to the group rabbitmq.
     - holds: "{{ celery_redis_nodes | length > 0 }}"

@@ -11,3 +11,4 @@
       - {path: "{{ __celery_configuration }}/rabbitmq.password", state: absent}
       - {path: "{{ __celery_configuration }}/redis.password", state: absent}
       - {path: "{{ __celery_configuration }}/history.password", state: absent}
+      - {path: "{{ __celery_memory_password_file }}", state: absent}

@@ -68,6 +68,30 @@ __celery_memory: >-
   {%- set _ = found.leaving.update({host: 'https://' ~ hostvars[host].platform_address ~ ':8020'}) -%}
   {%- endfor -%}
   {{ found }}
+__celery_memory_chroma: "{{ celery_memory_store != 'postgresql' and celery_memory_shards | length > 0 }}"
+__celery_memory_database: "{{ celery_memory_store != 'chroma' }}"
+__celery_memory_password_file: "{{ __celery_configuration }}/memory.password"
+__celery_memory_admin: ["{{ __celery_runtime }}/bin/python", -m, sutazai_runtime.memory.admin]
+__celery_memory_unit: /etc/systemd/system/sutazai-memory-maintenance
+__celery_memory_files:
+  - {path: "{{ __celery_memory_password_file }}", content: "{{ celery_memory_password }}", owner: "{{ __celery_user }}", mode: "0600"}
+  - {path: "{{ __celery_memory_unit }}.service", content: "{{ lookup('sutazai.platform.template', 'memory-maintenance.service.j2') }}"}
+  - {path: "{{ __celery_memory_unit }}.timer", content: "{{ lookup('sutazai.platform.template', 'memory-maintenance.timer.j2') }}"}
+# With fewer hosts, the loss of one host would block writes to the memory.
+__celery_has_spare_standby: >-
+  {{ groups['postgresql'] | default([]) | length >= 3
+     and hostvars[groups['postgresql'][0]].patroni_synchronous_mode | default('on') not in ['off', false] }}
+# What this host's workers used before this run, from the file that memory.yml reads.
+__celery_former_text: "{{ __celery_former_settings.content | default('') | b64decode }}"
+__celery_former_shards: >-
+  {{ __celery_former_text | regex_findall("(?m)^SUTAZAI_MEMORY_SHARDS='(.*)'$") | map('from_json') | map('list') | flatten }}
+__celery_former_store: >-
+  {{ (__celery_former_text | regex_findall('(?m)^SUTAZAI_MEMORY_STORE=(.*)$') + ['chroma' if __celery_former_shards else 'none']) | first }}
+__celery_hides_memory: >-
+  {{ [__celery_former_store, celery_memory_store]
+     in [['chroma', 'postgresql'], ['postgresql', 'chroma'], ['postgresql', 'chroma_to_postgresql'], ['chroma_to_postgresql', 'chroma']] }}
+__celery_forgotten_shards: >-
+  {{ __celery_former_shards | difference(celery_memory_shards | list) | difference(celery_memory_leaving | list) if __celery_memory_chroma else [] }}
 __celery_tracing_file: "{{ __celery_configuration }}/tracing.password"
 
 # The broker's password is read whenever a worker connects.

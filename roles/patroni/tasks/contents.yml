@@ -87,6 +87,10 @@
         label: "{{ item.table }} in {{ item.database }}"
       when: not (ansible_check_mode and __patroni_databases_made is changed)
 
+- name: Create the database for agent memory
+  ansible.builtin.import_tasks: agent_memory.yml
+  when: __patroni_agent_memory
+
 - name: Drop the users that are marked absent
   community.postgresql.postgresql_user:
     name: "{{ item }}"

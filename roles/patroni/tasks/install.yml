@@ -14,7 +14,9 @@
 # pgBackRest comes along, configured or not: PostgreSQL gives up when its restore_command isn't found, and goes on when that fails.
 - name: Install the PostgreSQL and Patroni packages
   sutazai.platform.packages:
-    name: "{{ __patroni_packages + (['pgbackrest'] if patroni_backup_stanza else []) + (['locales'] if __patroni_locale_to_make else []) }}"
+    name: >-
+      {{ __patroni_packages + (['pgbackrest'] if patroni_backup_stanza else []) + (['locales'] if __patroni_locale_to_make else [])
+         + (__patroni_pgvector_packages if __patroni_agent_memory else []) }}
 
 - name: Add the postgres user to the TLS key group
   ansible.builtin.user:

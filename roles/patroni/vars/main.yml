@@ -213,6 +213,16 @@ __patroni_history_overflow_shape:
   convert: false
   convert_drop_old: false
 
+# The owner of the agents' memory, and the database of the same name. The workers create the tables.
+__patroni_agent_memory_name: sutazai_memory
+__patroni_agent_memory_users: >-
+  {{ [{'name': __patroni_agent_memory_name, 'password': __patroni_agent_memory_password}] if __patroni_agent_memory else [] }}
+__patroni_agent_memory_password: >-
+  {{ groups['agents'] | default([]) | map('extract', hostvars, 'celery_memory_password') | select('defined') | first | default('') }}
+__patroni_agent_memory: >-
+  {{ groups['agents'] | default([]) | map('extract', hostvars, 'celery_memory_store') | select('defined') | first | default('chroma') != 'chroma'
+     and __patroni_agent_memory_password | length > 0 }}
+
 __patroni_databases_absent: "{{ patroni_databases | selectattr('state', 'defined') | selectattr('state', 'equalto', 'absent') | list }}"
 __patroni_users_absent: "{{ patroni_users | selectattr('state', 'defined') | selectattr('state', 'equalto', 'absent') | list }}"
 

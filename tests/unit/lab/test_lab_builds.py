@@ -175,5 +175,8 @@ def test_ollama_is_compiled_only_without_micromamba(monkeypatch, micromamba):
 
 def test_the_small_labs_run_the_model_of_a_new_inventory():
     example = builds.RECIPES.parents[1] / "examples/inventory/group_vars/ollama.yml"
-    (model,) = builds.yaml.safe_load(example.read_text())["ollama_models"]
-    assert builds.models()[0] == {**model, "parameters": {**model["parameters"], "num_thread": 1}}
+    chat, embedding = builds.yaml.safe_load(example.read_text())["ollama_models"]
+    assert embedding.pop("kind") == "embedding"
+    assert builds.models() == [
+        {**model, "parameters": {**model.get("parameters", {}), "num_thread": 1}} for model in (chat, embedding)
+    ]

@@ -222,7 +222,4 @@ def test_workers_forget_no_shard_that_may_have_something(known, passes):
     )
     former = {"__celery_former_settings": {"content": base64.b64encode(text.encode()).decode()}}
     checked = Role("celery", {**INVENTORY, **MEMORY, **former})
-    tasks = checked.loader.load_from_file(str(checked.directory / "tasks/memory.yml"), trusted_as_template=True)
-    refusal = next(task for task in tasks if "ansible.builtin.assert" in task)
-    checked.templar.available_variables = {**checked.variables, **refusal["vars"]}
-    assert checked.templar.evaluate_conditional(refusal["ansible.builtin.assert"]["that"]) is passes
+    assert (errors(checked, "memory.yml") == []) is passes
