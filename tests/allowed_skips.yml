@@ -23,7 +23,7 @@
   tests: '\.test_(chroma|envoy|flower|jaeger|neo4j|otel_collector|redis|redis_copier|victoriametrics|guard|backups|consul_service)::'
   reason: got empty parameter set|no mesh in this inventory
 - {step: "^e2e: ", tests: "test_haproxy::test_who_asks_too_often", reason: got empty parameter set}
-- {step: "^e2e: ", tests: test_request, reason: no (chroma|tracing) in this inventory}
+- {step: "^e2e: ", tests: test_request, reason: no tracing in this inventory}
 - {step: "^(e2e|clusters): ", tests: "test_failover::", reason: has not been run here}
 
 # The 17 hosts have only the four clusters, and Redis in cluster mode.

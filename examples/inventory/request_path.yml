@@ -26,9 +26,9 @@ all:
         model-1: {platform_address: 10.20.0.86, platform_failure_domain: rack-a}
         model-2: {platform_address: 10.20.0.87, platform_failure_domain: rack-b}
     # llama_server: optional, two or more model servers that run llama.cpp instead of Ollama (docs/llama-server.md)
-    # chroma: optional, one or more hosts that store the agents' memory (docs/memory.md)
+    # chroma: optional, vector database for other applications, or for the agents' memory instead of PostgreSQL (docs/memory.md)
     # qdrant: optional vector database for other applications, on one host or at least three (docs/qdrant.md)
-    # neo4j: optional graph database for other applications, on one host (docs/memory.md)
+    # neo4j: optional graph database for other applications, on one host, or on two with a standby (docs/neo4j.md)
     fabio: # two or more; may be hosts of other groups
       hosts:
         agent-1:

@@ -15,3 +15,7 @@ celery_tracing_password: "{{ otel_collector_password }}"
 # The model that workers request from the group ollama (group_vars/ollama.yml). For another Ollama server, set celery_inference_url.
 celery_inference_backend: http
 celery_inference_model: smollm2
+
+# The agents' memory and the model that embeds its passages (docs/memory.md).
+celery_memory_store: postgresql
+celery_embedding_model: minilm

@@ -46,6 +46,7 @@ autoscaler_rabbitmq_password: change-me-autoscaler-rabbitmq
 flower_rabbitmq_password: change-me-flower-rabbitmq
 celery_history_password: change-me-celery-history
 agent_history_password: change-me-agent-history
+celery_memory_password: change-me-celery-memory
 flower_password: change-me-flower
 registry_password: change-me-registry
 neo4j_password: change-me-neo4j
