@@ -22,6 +22,7 @@ import yaml
 
 from lab import (
     agent_image,
+    bucket,
     builds,
     checks,
     combined,
@@ -168,6 +169,7 @@ def hosts_up(console: Console, settings: Settings, command: str) -> list[Host]:
     with console.step("mirror", "Start the network and the package mirror"):
         network.ensure(console, settings)
         mirror.ensure(console, settings, images[settings.release])
+        bucket.ensure(console, settings, images[settings.release])
         most = furnished.ensure(console, settings, images[settings.release])
     with ThreadPoolExecutor(1) as pool, ended_together():
         began = time.monotonic()

@@ -42,6 +42,7 @@ class Settings:
     purge: bool = False
     wait: bool = False
     applications: bool = False
+    bucket: bool = False
     compose_platform: bool = False
     secrets: str = ""
     size: str = ""  # empty until lab.combined.sized has chosen one
@@ -180,6 +181,7 @@ def load(checkout: Path, environment: Mapping[str, str] = os.environ) -> Setting
         secrets=environment.get("SECRETS", ""),
         purge=environment.get("PURGE", "") not in ("", "0"),
         applications=environment.get("LAB_APPLICATIONS", "") not in ("", "0"),
+        bucket=environment.get("LAB_BUCKET", "") not in ("", "0"),
         compose_platform=environment.get("LAB_COMPOSE_PLATFORM", "") not in ("", "0"),
         wait=environment.get("LAB_WAIT", "") not in ("", "0"),
     )

@@ -27,3 +27,6 @@
 - name: Back up PostgreSQL
   ansible.builtin.import_playbook: parts/backup/postgresql.yml
   when: backup_component | default('all') in ['all', 'postgresql']
+
+- name: Upload the backups to the bucket, if the inventory has one
+  ansible.builtin.import_playbook: parts/offsite/upload.yml

@@ -68,3 +68,6 @@
 
 - name: Rotate the PostgreSQL passwords
   ansible.builtin.import_playbook: parts/rotate/postgresql.yml
+
+- name: Upload the new secrets and CA to the bucket, if the inventory has one
+  ansible.builtin.import_playbook: parts/offsite/controller.yml

@@ -31,3 +31,6 @@
 - name: Scale Consul
   ansible.builtin.import_playbook: scale_discovery.yml
   vars: *prepared
+
+- name: Copy the new hosts' backups to the bucket, if the inventory has one
+  ansible.builtin.import_playbook: offsite.yml

@@ -53,6 +53,9 @@
 - name: Deploy monitoring and tracing
   ansible.builtin.import_playbook: observability.yml
   vars: *connection
+- name: Copy the backups to the bucket
+  ansible.builtin.import_playbook: offsite.yml
+  vars: *connection
 - name: Run the smoke test
   ansible.builtin.import_playbook: smoke_test.yml
   vars:

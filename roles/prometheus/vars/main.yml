@@ -103,7 +103,7 @@ __prometheus_jobs:
     scrape_interval: 60s
     scheme: https
     tls_config: "{{ __prometheus_tls }}"
-    params: {"collect[]": [systemd]}
+    params: {"collect[]": "{{ ['systemd'] + (['textfile'] if platform_backup_bucket | default('') else []) }}"}
     static_configs: "{{ __prometheus_static.hosts }}"
   # Whose checks in Consul fail: their hosts are in what it says.
   - job_name: checks
@@ -129,7 +129,8 @@ __prometheus_rules: [hosts, consul, rabbitmq, redis, redis_replicas, postgresql,
 # A group of one host has no replica to miss, so its file <group>_replicas is empty. The inventory decides: metrics would also omit lost hosts.
 __prometheus_rule_files: >-
   {%- set files = [] -%}
-  {%- for name in __prometheus_rules + (['applications'] if applications | default([]) else []) -%}
+  {%- for name in __prometheus_rules + (['applications'] if applications | default([]) else [])
+      + (['offsite'] if platform_backup_bucket | default('') else []) -%}
   {%- set single = name.endswith('_replicas') and groups[name.removesuffix('_replicas')] | default([]) | length == 1 -%}
   {%- set _ = files.append({'path': __prometheus_rules_directory ~ '/' ~ name ~ '.yml',
       'content': 'groups: []' if single else lookup('ansible.builtin.file', 'rules/' ~ name ~ '.yml'),

@@ -1,0 +1,31 @@
+---
+# Checks the options of restore_from_bucket.yml and rebuild.yml.
+- name: Validate the options of the restore from the bucket
+  hosts: all
+  gather_facts: false
+  run_once: true
+  any_errors_fatal: true
+  vars:
+    __stores: [rabbitmq, redis, postgresql, chroma, neo4j]
+    __checks:
+      - holds: "{{ platform_backup_bucket | default('') | length > 0 }}"
+        otherwise: platform_backup_bucket is not set. Use the inventory that the playbook restore_inventory has downloaded.
+      - holds: "{{ restore_component | default('') in __stores + ['all'] }}"
+        otherwise: restore_component is '{{ restore_component | default('') }}'. Set it to all or to one of {{ __stores | join(', ') }}.
+      - holds: "{{ restore_replace_data | default(false) | bool }}"
+        otherwise: This playbook replaces the stores' data with the backups in the bucket. To confirm, add -e restore_replace_data=true.
+      - holds: "{{ restore_from | default('') | string is match('([0-9]{8}T[0-9]{6}Z)?$') }}"
+        otherwise: restore_from is '{{ restore_from | default('') }}'. Set it to a time such as 20261124T220000Z.
+      - holds: >-
+          {{ (restore_skip | default('')).split(',') | select | map('split', '/') | map('first') | difference(__stores + ['consul']) | length == 0 }}
+        otherwise: restore_skip is '{{ restore_skip | default('') }}'. Set it to stores and repositories, such as neo4j,redis/node-1.
+      - holds: "{{ ansible_limit is not defined or restore_component | default('') in ['chroma', 'neo4j'] }}"
+        otherwise: --limit works only for Chroma and Neo4j, because the other stores are restored on all of their hosts. Remove the option.
+      - holds: "{{ not ansible_check_mode }}"
+        otherwise: Check mode cannot download backups. To test the backups without a change, run the playbook restore_drill.
+  tasks:
+    - name: Validate the restore options
+      ansible.builtin.assert:
+        that: __checks | rejectattr('holds') | list | length == 0
+        fail_msg: "{{ __checks | rejectattr('holds') | map(attribute='otherwise') | join(' ') }} Nothing was restored."
+        quiet: true

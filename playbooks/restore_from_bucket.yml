@@ -1,0 +1,55 @@
+---
+# Replaces the data of running stores with the newest backups in the bucket. rebuild.yml ends with this playbook. See docs/offsite-backups.md.
+#   -e restore_replace_data=true          required
+#   -e restore_component=chroma           required: rabbitmq, redis, postgresql, chroma, neo4j or all. Only rebuild.yml restores Consul
+#   -e restore_from=20261124T220000Z      ignore newer backups
+#   -e restore_skip=neo4j,redis/node-1    stores not to restore, and repositories not to read
+- name: Validate the options of the restore from the bucket
+  ansible.builtin.import_playbook: parts/offsite/validate.yml
+
+- name: Stop PostgreSQL and its backups before the repositories are replaced
+  ansible.builtin.import_playbook: parts/offsite/postgresql_stop.yml
+  vars: &selection
+    __fetch_stores: "{{ ['rabbitmq', 'redis', 'postgresql', 'chroma', 'neo4j'] if restore_component == 'all' else [restore_component] }}"
+
+- name: Download the backups
+  ansible.builtin.import_playbook: parts/offsite/fetch.yml
+  vars: *selection
+
+- name: Restore PostgreSQL
+  ansible.builtin.import_playbook: parts/restore/postgresql.yml
+  vars: {pgbackrest_max_age_hours: 0, ansible_pipelining: true} # the backups are as old as the outage
+  when: "'offsite_fetched_postgresql' in groups"
+- name: Restore RabbitMQ
+  ansible.builtin.import_playbook: parts/offsite/restore.yml
+  vars: {__store: rabbitmq}
+- name: Restore Redis
+  ansible.builtin.import_playbook: parts/offsite/restore.yml
+  vars: {__store: redis}
+- name: Restore Chroma
+  ansible.builtin.import_playbook: parts/offsite/restore.yml
+  vars: {__store: chroma}
+- name: Restore Neo4j
+  ansible.builtin.import_playbook: parts/offsite/restore.yml
+  vars: {__store: neo4j}
+
+# The newest local backups may be those of the empty stores, and must not be uploaded.
+- name: Back up the restored stores other than PostgreSQL
+  ansible.builtin.import_playbook: parts/backup.yml
+  vars:
+    __backup_only: "{{ restore_component }}"
+- name: Back up the restored database
+  ansible.builtin.import_playbook: parts/backup/postgresql.yml
+  vars: {backup_type: full, ansible_pipelining: true}
+  when: "'offsite_fetched_postgresql' in groups"
+- name: Reset the database's users and settings to the inventory's values, and start the backup timers
+  ansible.builtin.import_playbook: database.yml
+  vars: {ansible_pipelining: true}
+  when: "'offsite_fetched_postgresql' in groups"
+
+- name: Upload the backups of the restored stores from now on
+  ansible.builtin.import_playbook: offsite.yml
+  vars:
+    offsite_take_over: >-
+      {{ (['consul', 'rabbitmq', 'redis', 'postgresql', 'chroma', 'neo4j'] if restore_component == 'all' else [restore_component])
+         | reject('in', (restore_skip | default('')).split(',')) | join(',') }}

@@ -1,0 +1,120 @@
+"""The controller's state directory and inventory. Their repository has a password that no host gets."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import shutil
+import tempfile
+import time
+from pathlib import Path
+from typing import Any
+
+from .restic import Problem, Repository, Settings
+from .stores import stamp
+
+#: The marker is part of the state directory, so a restored directory may upload again and a new one may not.
+MARKER = "offsite.owner"
+UNWANTED = shutil.ignore_patterns(".git", "__pycache__", ".venv")
+
+
+def copy(source: Path, target: Path) -> None:
+    """Follows symbolic links, because their targets are lost with the controller."""
+    target.parent.mkdir(parents=True, exist_ok=True)
+    if source.is_dir():
+        shutil.copytree(source, target, ignore=UNWANTED, dirs_exist_ok=True)
+    else:
+        shutil.copy2(source, target)
+
+
+def collect(settings: Settings, scratch: Path) -> None:
+    for path in Path(settings["state_directory"]).iterdir():
+        if path.name not in ("builds", "api-key"):  # site.yml creates them again
+            copy(path, scratch / "state" / path.name)
+    for number, source in enumerate(map(Path, settings["inventories"]), 1):
+        target = scratch / ("inventory" if number == 1 else f"inventory-{number}")
+        if source.is_dir():
+            copy(source, target)
+        else:
+            copy(source, target / source.name)
+            for name in ("group_vars", "host_vars"):
+                if (source.parent / name).is_dir():
+                    copy(source.parent / name, target / name)
+    for path in map(Path, settings["paths"]):
+        if (scratch / path.name).exists():
+            raise Problem(f"offsite_controller_paths has {path}, but the name {path.name} is in use. Rename the path.")
+        copy(path, scratch / path.name)
+
+
+def digest(directory: Path) -> str:
+    total = hashlib.sha256()
+    for path in sorted(directory.rglob("*")):
+        if path.is_file():
+            with path.open("rb") as file:
+                total.update(bytes(path.relative_to(directory)) + b"\0" + hashlib.file_digest(file, "sha256").digest())
+    return total.hexdigest()
+
+
+def upload(settings: Settings) -> dict[str, Any]:
+    repository, state = Repository(settings, "controller"), Path(settings["state_directory"])
+    state.mkdir(mode=0o700, parents=True, exist_ok=True)
+    if repository.claim(state / MARKER, "controller" in settings["take_over"]) == "held":
+        raise Problem(
+            f"Nothing was uploaded, because {repository.url} has the CA and inventory of another state directory than "
+            f"{state}. To restore that platform, run the playbook rebuild. For a new platform, use another "
+            "platform_backup_bucket. To let the old backups expire, add -e offsite_take_over=controller."
+        )
+    with tempfile.TemporaryDirectory() as scratch:
+        collect(settings, Path(scratch))
+        content, snapshots = digest(Path(scratch)), repository.snapshots()
+        if snapshots and snapshots[-1].tags["content"] == content:
+            return {"changed": False, "backup": snapshots[-1].backup}
+        now = int(time.time())
+        tags = {"backup": f"controller-{stamp(now)}", "content": content, "data_time": now}
+        repository.save(Path(scratch), sorted(os.listdir(scratch)), tags)
+    repository.expire()
+    return {"changed": True, "backup": tags["backup"]}
+
+
+def download(repository: Repository, target: Path) -> tuple[str, int]:
+    snapshots = repository.snapshots() if repository.identity() else []
+    if not snapshots:
+        raise Problem(f"{repository.url} has no backup. Check platform_backup_bucket.")
+    repository.restore(snapshots[-1], target)
+    if digest(target) != snapshots[-1].tags["content"]:
+        raise Problem(f"The files of {snapshots[-1].backup} differ from the files that were uploaded.")
+    return snapshots[-1].backup, snapshots[-1].data_time
+
+
+def drill(settings: Settings) -> dict[str, Any]:
+    repository, began = Repository(settings, "controller"), time.time()
+    with tempfile.TemporaryDirectory() as restored, tempfile.TemporaryDirectory() as live:
+        backup, data_time = download(repository, Path(restored))
+        seconds = round(time.time() - began, 1)
+        repository.run("check", "--read-data", "--no-lock")
+        collect(settings, Path(live))
+        current = digest(Path(live)) == digest(Path(restored))
+    checked = "equal to the current files" if current else "the current files have changed; run the playbook offsite"
+    return {
+        "backup": backup,
+        "rpo_seconds": 0 if current else round(began - data_time),
+        "rto_seconds": seconds,
+        "checked": checked,
+    }
+
+
+def fetch(settings: Settings, target: Path, only_state: bool) -> dict[str, Any]:
+    if only_state and (target / MARKER).exists():
+        return {"changed": False}
+    if target.exists() and any(target.iterdir()):
+        raise Problem(f"Nothing was restored, because {target} is not empty. Move the directory out of the way.")
+    target.parent.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(dir=target.parent) as scratch:
+        files = Path(scratch, "files")
+        backup, _time = download(Repository(settings, "controller"), files)
+        source = files / "state" if only_state else files
+        for path in (source, *source.rglob("*")) if os.geteuid() == 0 else ():
+            os.lchown(path, 0, 0)
+        source.chmod(0o700)
+        os.replace(source, target)
+    return {"changed": True, "backup": backup}

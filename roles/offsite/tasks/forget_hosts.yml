@@ -1,0 +1,38 @@
+---
+# The catalog has the lost hosts with their node IDs, and Consul rejects a new agent whose name belongs to another ID.
+- name: Remove the lost hosts from Consul
+  module_defaults:
+    ansible.builtin.uri:
+      headers: {X-Consul-Token: "{{ offsite_consul_token }}"}
+      use_proxy: false
+  no_log: true
+  block:
+    - name: List the nodes in Consul's catalog
+      ansible.builtin.uri:
+        url: "{{ __offsite_consul_url }}/v1/catalog/nodes"
+      register: __offsite_nodes
+
+    - name: Deregister the nodes with their services and sessions
+      ansible.builtin.uri:
+        url: "{{ __offsite_consul_url }}/v1/catalog/deregister"
+        method: PUT
+        body_format: json
+        body: {Node: "{{ item }}"}
+      loop: "{{ __offsite_nodes.json | map(attribute='Node') | list }}"
+      changed_when: true
+
+    # With these keys, Patroni would wait for the lost leader instead of creating a cluster.
+    - name: Delete Patroni's keys
+      ansible.builtin.uri:
+        url: "{{ __offsite_consul_url }}/v1/kv/service/{{ offsite_postgresql_stanza }}/?recurse=true"
+        method: DELETE
+      changed_when: true
+
+    # The leader registers the members once a minute.
+    - name: Wait until the Consul servers are registered again
+      ansible.builtin.uri:
+        url: "{{ __offsite_consul_url }}/v1/health/service/consul?passing=true"
+      register: __offsite_servers
+      until: __offsite_servers.json | default([]) | length >= __offsite_members.consul | length
+      retries: 90
+      delay: 2

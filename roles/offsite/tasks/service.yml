@@ -1,0 +1,22 @@
+---
+- name: Install the upload and drill units
+  sutazai.platform.files:
+    files: "{{ __offsite_unit_files }}"
+
+- name: Start the upload and drill timers
+  sutazai.platform.clustered_service:
+    name: "sutazai-offsite-{{ item }}.timer"
+  loop: [upload, drill]
+
+# After the timers have started, so that the other stores are uploaded.
+- name: Fail if the bucket has the backups of an earlier host
+  ansible.builtin.assert:
+    that: __held | length == 0
+    fail_msg: >-
+      {{ inventory_hostname }} uploads no backups of {{ __held | join(', ') }}, because the bucket has the backups of an earlier host with this name.
+      To restore those backups, run the playbook restore_from_bucket. To keep the current data and let the old backups expire, run the
+      playbook offsite with -e offsite_take_over={{ __held | join(',') }}.
+    quiet: true
+  vars:
+    __held: "{{ __offsite_claim.stdout | from_json | dict2items | selectattr('value.claim', 'equalto', 'held') | map(attribute='key') | list }}"
+  when: not ansible_check_mode

@@ -1,0 +1,122 @@
+"""A SeaweedFS bucket on loopback, and hosts that run the program of the role offsite with the role's settings."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+import urllib.request
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any
+
+from lab import seaweedfs
+from tests.integration import consul_server
+from tests.integration.ports import free_ports
+from tests.unit.roles.rendering import ROLES, Role
+
+KEY_ID, SECRET_KEY = "tests", "the-secret-key-of-these-tests"
+GROUPS = {"consul": "consul_servers", "postgresql": "backup"}
+
+
+class Bucket:
+    """Reads and changes objects through SeaweedFS's filer, which needs no signature."""
+
+    def __init__(self, directory: Path, ports: list[int]) -> None:
+        self.directory, self.url = directory, f"https://127.0.0.1:{ports[0]}/backups"
+        self.filer = f"http://127.0.0.1:{ports[2]}/buckets/backups"
+
+    def variables(self, prefix: str) -> dict[str, str]:
+        return {
+            "platform_backup_bucket": f"{self.url}/{prefix}",
+            "offsite_ca_file": str(self.directory / "ca.crt"),
+            "offsite_access_key_id": KEY_ID,
+            "offsite_secret_key": SECRET_KEY,
+            "offsite_password": "the-password-that-the-hosts-have",
+        }
+
+    def read(self, path: str, accept: str = "*/*") -> bytes:
+        with urllib.request.urlopen(urllib.request.Request(f"{self.filer}/{path}", None, {"Accept": accept})) as found:
+            return bytes(found.read())
+
+    def objects(self, folder: str) -> list[str]:
+        paths = []
+        for entry in json.loads(self.read(f"{folder}/", "application/json"))["Entries"] or []:
+            path = f"{folder}/{Path(entry['FullPath']).name}"
+            paths += self.objects(path) if entry["Mode"] >> 31 else [path]
+        return paths
+
+    def flip(self, path: str) -> None:
+        content = bytearray(self.read(path))
+        content[20] ^= 1
+        headers = {"Content-Type": "application/octet-stream"}
+        urllib.request.urlopen(urllib.request.Request(f"{self.filer}/{path}", content, headers, method="PUT")).close()
+
+
+@contextmanager
+def bucket_server() -> Iterator[Bucket]:
+    with tempfile.TemporaryDirectory(prefix="offsite-") as name:
+        directory, ports = Path(name), free_ports(seaweedfs.PORT_COUNT)
+        seaweedfs.configure(directory, "127.0.0.1", KEY_ID, SECRET_KEY)
+        directory.chmod(0o755)  # the drill's user needs the hosts' directories below it
+        command = [str(seaweedfs.PROGRAM), *seaweedfs.arguments(directory, directory, "127.0.0.1", ports)]
+        with (directory / "log").open("w") as log, subprocess.Popen(command, cwd=name, stderr=log) as server:
+            try:
+                assert seaweedfs.wait("127.0.0.1", ports[0], directory / "ca.crt"), (directory / "log").read_text()
+                yield Bucket(directory, ports)
+            finally:
+                server.kill()
+
+
+class Host:
+    def __init__(self, bucket: Bucket, store: str, prefix: str, backups: Path | None = None, **more: object) -> None:
+        self.store, self.root = store, Path(tempfile.mkdtemp(dir=bucket.directory))
+        self.root.chmod(0o755)
+        self.backups = backups or self.root / "backups"
+        for path in (self.backups, self.root / "drill"):
+            path.mkdir(exist_ok=True)
+        members = ["node-1", "node-2"]
+        variables = {
+            **bucket.variables(prefix),
+            "inventory_hostname": "node-1",
+            "groups": {GROUPS.get(store, store): members, "postgresql": members},
+            "offsite_drill_directory": str(self.root / "drill"),
+            "__offsite_state": str(self.root),
+            "__offsite_metrics": str(self.root),
+            "__offsite_user": "nobody",
+        }
+        role = Role("offsite", {**variables, **more})
+        self.settings = role.expression("{{ __offsite_connection | combine(__offsite_host_settings) }}")
+        self.settings["stores"][store]["directory"] = str(self.backups)
+        if store == "consul":
+            self.settings["stores"][store]["program"] = shutil.copy(str(consul_server.BINARY), self.root)
+
+    def run(self, *arguments: str, fails: bool = False) -> dict[str, Any]:
+        command = ["/usr/bin/python3", "-Bm", "sutazai_offsite", "--settings=-", *arguments]
+        done = subprocess.run(
+            command,
+            input=json.dumps(self.settings),
+            cwd=ROLES / "offsite/files",
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        assert done.returncode == fails and done.stdout, done.stdout + done.stderr
+        return dict(json.loads(done.stdout)[self.store])
+
+    def metrics(self) -> str:
+        return (self.root / "offsite.prom").read_text()
+
+
+def take_backup(role: str, directory: Path, *arguments: object) -> str:
+    """Runs a role's own backup program, and returns the backup's name."""
+    command = [sys.executable, "-B", ROLES / role / "files/take-backup", directory, 9, *arguments]
+    libraries = ROLES.parent / "plugins/module_utils"
+    environment = {**os.environ, "PYTHONPATH": f"{libraries / 'common'}:{libraries / 'chroma'}"}
+    done = subprocess.run(list(map(str, command)), env=environment, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stderr
+    return Path(done.stdout.partition(": ")[0]).name

@@ -1,0 +1,46 @@
+"""The role offsite agrees with the stores' roles, and changes no other role's files without a bucket."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.unit.roles.rendering import ROLES, Role
+
+KNOWN = Role("offsite", {}).variables["__offsite_known"]
+
+
+@pytest.mark.parametrize("store", ["consul", "rabbitmq", "redis", "chroma", "neo4j"])
+def test_a_stores_backups_are_where_its_role_writes_them(store: str) -> None:
+    assert KNOWN[store]["directory"] == Role(store, {}).value(f"__{store}_backup_directory")
+    assert f'suffix="{KNOWN[store]["suffix"]}"' in (ROLES / store / "files/take-backup").read_text()
+
+
+@pytest.mark.parametrize(
+    ("store", "key", "variable"),
+    [
+        ("consul", "program", "__consul_binary"),
+        ("chroma", "program", "__chroma_program"),
+        ("chroma", "library", "__chroma_backup_library"),
+        ("neo4j", "library", "__neo4j_library"),
+    ],
+)
+def test_the_drill_uses_the_programs_that_the_roles_install(store: str, key: str, variable: str) -> None:
+    assert KNOWN[store][key] == Role(store, {}).value(variable)
+
+
+def test_the_exporter_reads_the_metrics_only_with_a_bucket() -> None:
+    def arguments(**inventory: str) -> str:
+        return str(Role("exporter", inventory).value("__exporter_textfile"))
+
+    assert arguments() == ""
+    assert arguments(platform_backup_bucket="https://s3/b").endswith(Role("offsite", {}).value("__offsite_metrics"))
+
+
+def test_a_replaced_host_takes_over_only_replicated_stores_that_other_members_upload() -> None:
+    role = Role(
+        "offsite",
+        {"inventory_hostname": "a", "groups": {name: ["a", "b"] for name in ("consul_servers", "redis", "chroma")}},
+        __offsite_files={"found_paths": ["/var/lib/sutazai-offsite/consul.configured.json"]},
+        __offsite_peers={"results": [{"unreachable": True}, {"found_paths": ["/var/lib/sutazai-offsite/redis.owner"]}]},
+    )
+    assert role.value("__offsite_new_replicas") == role.value("__offsite_inherited") == ["redis"]
