@@ -53,6 +53,7 @@ nav:
       - maintenance.md
       - disaster-recovery.md
       - backup-restore.md
+      - offsite-backups.md
       - secrets.md
       - security.md
       - audit.md

@@ -670,5 +670,14 @@ components:
         units: [otel-collector, sutazai-guard-otel-collector]
         metrics: [otel-collector]
 
+  - name: offsite
+    title: Off-site backups
+    groups: [all]
+    roles:
+      offsite:
+        only_if: platform_backup_bucket
+        units: [sutazai-offsite-upload, sutazai-offsite-drill]
+        packages: [restic]
+
 # Helper roles that other roles include. No inventory group selects them.
 included: [artifact, backups, consul_service, failover, guard]

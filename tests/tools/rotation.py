@@ -44,6 +44,7 @@ NEVER = {
     "flower": "lab only: `make molecule`",
     "jaeger": FULL_LAB,
     "neo4j": FULL_LAB,
+    "offsite": "lab only: `make lab LAB_BUCKET=1`",
     "otel_collector": FULL_LAB,
     "redis_copier": "lab only: `make migration-demo`",
     "victoriametrics": FULL_LAB,
