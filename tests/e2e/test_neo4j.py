@@ -59,6 +59,25 @@ def test_drivers_are_answered_by_bolt(node):
     assert answer.split() == ["00", "00", "04", "05"]
 
 
+def test_urls_in_responses_use_https(node):
+    curl = f"curl -sS --cacert /etc/sutazai/pki/ca.crt https://{node.address}:7473/"
+    discovery = json.loads(node.run(f"{curl} -H 'accept: application/json'"))
+    assert discovery["transaction"] == f"https://{node.address}:7473/db/{{databaseName}}/tx"
+    redirect = node.run(f"{curl} -H 'accept: text/html' -o /dev/null -w '%{{redirect_url}}'")
+    assert redirect.strip() == f"https://{node.address}:7473/browser/"
+
+
+def test_the_log_is_in_the_journal(node):
+    assert "Started." in node.run("journalctl -u neo4j -o cat")
+
+
+def test_a_killed_backup_leaves_neo4j_running(node):
+    node.run("systemctl start --no-block neo4j-backup.service")
+    node.run("timeout 300 sh -c 'until pgrep -f [o]rg.neo4j.cli.AdminTool; do sleep 0.2; done'")
+    node.run("systemctl stop neo4j-backup.service; systemctl reset-failed neo4j-backup.service || true")
+    assert query(node, "RETURN 1") == [1]
+
+
 def restore(request) -> None:
     sources = request.config.getoption("--inventory") or ["inventories/lab"]
     command = [str(Path(sys.executable).with_name("ansible-playbook")), *(f"--inventory={each}" for each in sources)]

@@ -4,7 +4,8 @@ argument_specs:
     short_description: Install the Neo4j graph database
     description:
       - >-
-        Installs the Neo4j graph database for your own applications. Drivers connect to C(bolt+s://neo4j.service.consul:7687) as the user C(neo4j).
+        Installs the Neo4j graph database for your own applications. Drivers connect to C(bolt://neo4j.service.consul:7687) as the user C(neo4j),
+        with encryption enabled and the platform's CA as a trusted certificate.
         The HTTP API and Neo4j Browser are at C(https://neo4j.service.consul:7473).
       - Community Edition (GPL) supports neither clustering nor online backups. It runs on one host and is stopped during each backup. If the host is
         lost, restore the newest backup on another host.

@@ -12,7 +12,7 @@
     quiet: true
     fail_msg: >-
       Neo4j on {{ inventory_hostname }} has standalone data, which would not be replicated to the other members. Create the cluster on three new hosts
-      and seed it from a backup of this host. See docs/memory.md.
+      and seed it from a backup of this host. See docs/neo4j.md.
   when: __neo4j_clustered
 
 - name: Create the Neo4j system user
@@ -48,3 +48,12 @@
 - name: Write the Neo4j configuration and systemd unit
   sutazai.platform.files:
     files: "{{ __neo4j_files + (__neo4j_cluster_files if __neo4j_clustered else []) }}"
+
+# Since 5.26.22, Neo4j Browser is in web/, next to lib/. The path leads through the link to the installed version.
+- name: Link Neo4j Browser into the home directory
+  ansible.builtin.file:
+    path: "{{ neo4j_data_directory }}/web"
+    src: "{{ __neo4j_library }}/../web"
+    state: link
+    force: true
+    follow: false

@@ -5,7 +5,7 @@
     quiet: true
     fail_msg: >-
       Nothing was restored, because Neo4j on {{ inventory_hostname }} is a cluster member. To restore a cluster, seed all members from the backup. See
-      docs/memory.md.
+      docs/neo4j.md.
 
 - name: List the Neo4j backups on this host
   sutazai.platform.backup_files_info:
@@ -63,31 +63,7 @@
   when: not neo4j_restore_replace_data
 
 - name: Restore the Neo4j backup
-  when: not ansible_check_mode
-  block:
-    - name: Create the staging directory for the backup
-      ansible.builtin.file:
-        path: "{{ __neo4j_restore_staging }}"
-        state: directory
-        owner: "{{ __neo4j_user }}"
-        mode: "0700"
-
-    - name: Extract the Neo4j backup
-      ansible.builtin.unarchive:
-        src: "{{ __neo4j_restore.path }}"
-        dest: "{{ __neo4j_restore_staging }}"
-        remote_src: "{{ not __neo4j_restore_upload }}"
-        owner: "{{ __neo4j_user }}"
-
-    - name: Load the backup and replace the data directory
-      ansible.builtin.command:
-        argv: [/bin/sh, -euc, "{{ lookup('sutazai.platform.template', 'restore.sh.j2') }}"]
-      changed_when: true
-  always:
-    - name: Delete the extracted backup
-      ansible.builtin.file:
-        path: "{{ __neo4j_restore_staging }}"
-        state: absent
+  ansible.builtin.include_tasks: load.yml
 
 - name: Wait until Neo4j responds and set the password
   ansible.builtin.include_tasks: password.yml

@@ -39,6 +39,10 @@
           else 'failed a test query: ' ~ (__neo4j_answer.json.errors | default([]) | map(attribute='message') | first | default(__neo4j_answer.status)) }}.
           Check `journalctl -u neo4j -u {{ __neo4j_guard }}`.
 
+- name: Verify Neo4j Browser
+  ansible.builtin.include_tasks: browser.yml
+  when: not ansible_check_mode and 'BROWSER' in neo4j_settings['server.http_enabled_modules'] | default('BROWSER')
+
 - name: Verify that this Neo4j member participates in the cluster
   ansible.builtin.include_tasks: cluster.yml
   vars: {__neo4j_asked: ["{{ inventory_hostname }}"]}

@@ -8,8 +8,9 @@ __neo4j_settings_file: "{{ __neo4j_configuration }}/neo4j.conf"
 __neo4j_unit: /etc/systemd/system/neo4j.service
 __neo4j_guard: sutazai-guard-neo4j
 __neo4j_backup_directory: /var/backups/neo4j
+__neo4j_backup_drop_in: /etc/systemd/system/neo4j-backup.service.d/start-neo4j.conf
 __neo4j_admin: /usr/local/sbin/neo4j-admin
-__neo4j_restore_staging: /run/neo4j-restore
+__neo4j_restore_staging: "{{ neo4j_data_directory }}/restore"
 __neo4j_restore_upload: "{{ neo4j_restore_from is match('/') }}"
 # As the official container images check them.
 __neo4j_checksums:
@@ -81,5 +82,7 @@ __neo4j_files:
   - {path: "{{ neo4j_data_directory }}", state: directory, owner: "{{ __neo4j_user }}", group: "{{ __neo4j_user }}", mode: "0750"}
   - {path: "{{ __neo4j_admin }}", content: "{{ lookup('sutazai.platform.template', 'neo4j-admin.j2') }}", mode: "0755"}
   - {path: "{{ __neo4j_unit }}", content: "{{ lookup('sutazai.platform.template', 'neo4j.service.j2') }}"}
+  - {path: "{{ __neo4j_backup_drop_in | dirname }}", state: directory, mode: "0755"}
+  - {path: "{{ __neo4j_backup_drop_in }}", content: "{{ lookup('sutazai.platform.template', 'start-neo4j.conf.j2') }}"}
 # Read on first use if neo4j_artifact_sha256 is empty.
 __neo4j_checksum_url: "https://dist.neo4j.org/{{ neo4j_artifact_file }}.sha256"

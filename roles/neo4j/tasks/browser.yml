@@ -1,0 +1,15 @@
+---
+- name: Check whether the installed release includes Neo4j Browser
+  ansible.builtin.find:
+    paths: "{{ __neo4j_library }}/.."
+    patterns: [neo4j-browser*]
+    recurse: true
+    depth: 2
+  register: __neo4j_browser
+
+- name: Request the start page of Neo4j Browser
+  ansible.builtin.uri:
+    url: "{{ __neo4j_url }}/browser/"
+    ca_path: "{{ neo4j_tls_ca_file }}"
+    use_proxy: false
+  when: __neo4j_browser.matched > 0
