@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.integration.waiting import eventually
 from tests.tools.run import CHECKOUT
 
 pytestmark = [pytest.mark.hosts("neo4j"), pytest.mark.unit("neo4j")]
@@ -31,6 +32,21 @@ def query(node, statement: str, password: str | None = None) -> list:
     return [row["row"][0] for row in answer["results"][0]["data"]]
 
 
+def state(node) -> str:
+    return json.loads(node.run("neo4j-standby status"))["state"]
+
+
+@pytest.fixture
+def server(member, platform):
+    """The first host, or the primary of a pair."""
+    hosts = platform.group("neo4j")
+    return (
+        eventually(lambda: next((each for each in hosts if state(each) == "primary"), None))
+        if len(hosts) == 2
+        else member
+    )
+
+
 def test_it_runs_and_starts_with_the_host(node):
     for unit in ("neo4j", "sutazai-guard-neo4j", "neo4j-backup.timer"):
         service = node.host.service(unit)
@@ -40,42 +56,42 @@ def test_it_runs_and_starts_with_the_host(node):
     assert {7687, 7473} <= node.exposed("haproxy")
 
 
-def test_its_name_leads_to_it(node):
-    assert node.run("getent hosts neo4j.service.consul").split() == [node.address, "neo4j.service.consul"]
+def test_its_name_leads_to_it(server):
+    assert server.run("getent hosts neo4j.service.consul").split() == [server.address, "neo4j.service.consul"]
 
 
-def test_only_who_has_the_password_may_ask(node):
-    assert query(node, "RETURN 1") == [1]
-    assert query(node, "RETURN 1", "neo4j") == ["Neo.ClientError.Security.Unauthorized"]
+def test_only_who_has_the_password_may_ask(server):
+    assert query(server, "RETURN 1") == [1]
+    assert query(server, "RETURN 1", "neo4j") == ["Neo.ClientError.Security.Unauthorized"]
 
 
-def test_drivers_are_answered_by_bolt(node):
+def test_drivers_are_answered_by_bolt(server):
     """What a driver begins with: the protocol's name, and the versions that it speaks."""
     hello = r"\x60\x60\xb0\x17\x00\x00\x04\x05" + r"\x00" * 12
-    answer = node.run(
+    answer = server.run(
         f"(printf '{hello}'; sleep 1) | openssl s_client -quiet -verify_return_error -CAfile /etc/sutazai/pki/ca.crt"
-        f" -connect {node.address}:7687 2>/dev/null | od -An -tx1"
+        f" -connect {server.address}:7687 2>/dev/null | od -An -tx1"
     )
     assert answer.split() == ["00", "00", "04", "05"]
 
 
-def test_urls_in_responses_use_https(node):
-    curl = f"curl -sS --cacert /etc/sutazai/pki/ca.crt https://{node.address}:7473/"
-    discovery = json.loads(node.run(f"{curl} -H 'accept: application/json'"))
-    assert discovery["transaction"] == f"https://{node.address}:7473/db/{{databaseName}}/tx"
-    redirect = node.run(f"{curl} -H 'accept: text/html' -o /dev/null -w '%{{redirect_url}}'")
-    assert redirect.strip() == f"https://{node.address}:7473/browser/"
+def test_urls_in_responses_use_https(server):
+    curl = f"curl -sS --cacert /etc/sutazai/pki/ca.crt https://{server.address}:7473/"
+    discovery = json.loads(server.run(f"{curl} -H 'accept: application/json'"))
+    assert discovery["transaction"] == f"https://{server.address}:7473/db/{{databaseName}}/tx"
+    redirect = server.run(f"{curl} -H 'accept: text/html' -o /dev/null -w '%{{redirect_url}}'")
+    assert redirect.strip() == f"https://{server.address}:7473/browser/"
 
 
-def test_the_log_is_in_the_journal(node):
-    assert "Started." in node.run("journalctl -u neo4j -o cat")
+def test_the_log_is_in_the_journal(server):
+    assert "Started." in server.run("journalctl -u neo4j -o cat")
 
 
-def test_a_killed_backup_leaves_neo4j_running(node):
-    node.run("systemctl start --no-block neo4j-backup.service")
-    node.run("timeout 300 sh -c 'until pgrep -f [o]rg.neo4j.cli.AdminTool; do sleep 0.2; done'")
-    node.run("systemctl stop neo4j-backup.service; systemctl reset-failed neo4j-backup.service || true")
-    assert query(node, "RETURN 1") == [1]
+def test_a_killed_backup_leaves_neo4j_running(server):
+    server.run("systemctl start --no-block neo4j-backup.service")
+    server.run("timeout 300 sh -c 'until pgrep -f [o]rg.neo4j.cli.AdminTool; do sleep 0.2; done'")
+    server.run("systemctl stop neo4j-backup.service; systemctl reset-failed neo4j-backup.service || true")
+    assert query(server, "RETURN 1") == [1]
 
 
 def restore(request) -> None:
@@ -86,12 +102,29 @@ def restore(request) -> None:
     assert done.returncode == 0, done.stdout[-3000:]
 
 
-def test_a_backup_brings_back_what_was_there(node, request):
+def test_a_backup_brings_back_what_was_there(server, request):
     try:
-        assert query(node, "CREATE (n:E2e {name: 'kept'}) RETURN n.name") == ["kept"]
-        node.run("systemctl start neo4j-backup.service")
-        assert query(node, "MATCH (n:E2e) DETACH DELETE n RETURN count(*)") == [1]
+        assert query(server, "CREATE (n:E2e {name: 'kept'}) RETURN n.name") == ["kept"]
+        server.run("systemctl start neo4j-backup.service")
+        assert query(server, "MATCH (n:E2e) DETACH DELETE n RETURN count(*)") == [1]
         restore(request)
-        assert query(node, "MATCH (n:E2e) RETURN n.name") == ["kept"]
+        assert query(server, "MATCH (n:E2e) RETURN n.name") == ["kept"]
     finally:
-        query(node, "MATCH (n:E2e) DETACH DELETE n")
+        query(server, "MATCH (n:E2e) DETACH DELETE n")
+
+
+@pytest.mark.disruptive
+def test_the_standby_takes_over_from_a_stopped_primary(server, platform):
+    if len(platform.group("neo4j")) != 2:
+        pytest.skip("Neo4j has no standby")
+    (standby,) = (each for each in platform.group("neo4j") if each is not server)
+    eventually(lambda: state(standby) == "standby")
+    assert query(server, "CREATE (n:E2e {name: 'last'}) RETURN n.name") == ["last"]
+    server.run("systemctl stop neo4j")
+    try:
+        eventually(lambda: state(standby) == "primary")
+    finally:
+        server.run("systemctl start neo4j")
+    assert query(standby, "MATCH (n:E2e) DETACH DELETE n RETURN count(*)") == [1]
+    eventually(lambda: server.run("getent hosts neo4j.service.consul", check=False).split()[:1] == [standby.address])
+    eventually(lambda: state(server) == "standby")

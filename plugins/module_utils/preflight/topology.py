@@ -129,7 +129,7 @@ def rabbitmq_nodes(inventory: Inventory) -> list[Problem]:
 
 
 def graph_database(inventory: Inventory) -> list[Problem]:
-    """The one component that can't have a second host without a licence; whoever lists it shall know."""
+    """Community Edition has one host, or a primary and a standby. Enterprise Edition has one host or three."""
     hosts, where = inventory.members("neo4j"), inventory.group_where("neo4j")
     enterprise = [host for host in hosts if host.get("neo4j_edition") == "enterprise"]
     if without := [host for host in enterprise if host.get("neo4j_licence") == "none"]:
@@ -141,13 +141,13 @@ def graph_database(inventory: Inventory) -> list[Problem]:
                 "Set neo4j_licence to commercial or evaluation, according to your agreement.",
             )
         ]
-    if len(hosts) == len(enterprise) == 3 or (len(hosts) == 1 and inventory.trial):
+    if (len(hosts), len(enterprise)) in ((2, 0), (3, 3)) or (len(hosts) == 1 and inventory.trial):
         return []
     if len(hosts) == 1:
         what = f"Neo4j runs on one host ({hosts[0].name}), which is a single point of failure."
         remedy = (
-            "The Community Edition does not support clustering. Copy its backups off the host, so that you can "
-            "restore them on another host (docs/memory.md)."
+            "Copy its backups off the host. With Community Edition, you can also add a second host to the group as a "
+            "standby (docs/neo4j.md)."
         )
         return [Problem(what, where, remedy, (hosts[0].name,), warning=True)]
     if hosts:
@@ -155,7 +155,9 @@ def graph_database(inventory: Inventory) -> list[Problem]:
             f"{_count(hosts, 'Neo4j host')} ({_names(hosts)}): a cluster needs exactly 3 hosts and the Enterprise "
             "Edition."
         )
-        return [Problem(what, where, "Use 1 host in the group, or 3 with neo4j_edition: enterprise.")]
+        return [
+            Problem(what, where, "Use 1 host in the group, 2 with Community Edition, or 3 with Enterprise Edition.")
+        ]
     return []
 
 

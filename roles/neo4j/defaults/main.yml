@@ -16,9 +16,15 @@ neo4j_settings: {}
 neo4j_data_directory: /var/lib/neo4j
 neo4j_tls_ca_file: "{{ platform_tls_ca_file | default('/etc/sutazai/pki/ca.crt') }}"
 neo4j_tls_cert_file: "{{ platform_tls_cert_file | default('/etc/sutazai/pki/host.crt') }}"
+neo4j_tls_group: "{{ platform_tls_group | default('sutazai-tls') }}"
 neo4j_register_service: "{{ groups['consul_servers'] | default([]) | length > 0 }}"
 neo4j_service: neo4j
 neo4j_wait_seconds: 300
+neo4j_consul_management_token: "{{ platform_consul_management_token | default('') }}"
+neo4j_standby_port: 7475
+neo4j_standby_lease_seconds: 15
+neo4j_standby_max_lag_seconds: 5
+neo4j_standby_check_schedule: "*-*-* 02:30"
 neo4j_backup_schedule: "*-*-* 03:30"
 neo4j_backup_keep: 7
 neo4j_backup_fetch_directory: ""

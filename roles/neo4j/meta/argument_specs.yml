@@ -7,8 +7,8 @@ argument_specs:
         Installs the Neo4j graph database for your own applications. Drivers connect to C(bolt://neo4j.service.consul:7687) as the user C(neo4j),
         with encryption enabled and the platform's CA as a trusted certificate.
         The HTTP API and Neo4j Browser are at C(https://neo4j.service.consul:7473).
-      - Community Edition (GPL) supports neither clustering nor online backups. It runs on one host and is stopped during each backup. If the host is
-        lost, restore the newest backup on another host.
+      - Community Edition (GPL) supports neither clustering nor online backups. It is stopped during each backup. Two hosts run a primary
+        and a standby with automatic failover. The standby receives the transaction logs, which is a method that Neo4j does not support.
       - With Enterprise Edition, three hosts form a cluster at C(neo4j+s://neo4j.service.consul:7687). This mode follows the Neo4j manual but has
         never been tested with an Enterprise server.
       - A dedicated HAProxy instance terminates TLS and loads renewed certificates without a restart.
@@ -28,7 +28,9 @@ argument_specs:
         choices: [none, commercial, evaluation]
         default: none
       neo4j_members:
-        description: Neo4j hosts. Use one host, or three with Enterprise Edition. Cluster members communicate over mutual TLS on ports 6000, 7000 and 7688.
+        description: >-
+          Neo4j hosts. Use one host, two for a primary and a standby with Community Edition, or three with Enterprise Edition.
+          Cluster members communicate over mutual TLS on ports 6000, 7000 and 7688.
         type: list
         elements: str
         default: "{{ groups['neo4j'] | default([inventory_hostname]) }}"
@@ -94,6 +96,10 @@ argument_specs:
         description: Path of the host's TLS certificate, including the chain. The private key must have the same path with the extension C(.key).
         type: path
         default: "{{ platform_tls_cert_file | default('/etc/sutazai/pki/host.crt') }}"
+      neo4j_tls_group:
+        description: System group that may read the host's private key. The primary and the standby need the key for mutual TLS.
+        type: str
+        default: "{{ platform_tls_group | default('sutazai-tls') }}"
       neo4j_register_service:
         description: Whether to register Neo4j as a Consul service.
         type: bool
@@ -106,8 +112,30 @@ argument_specs:
         description: Time to wait for Neo4j to respond, in seconds. Allow time for crash recovery.
         type: int
         default: 300
+      neo4j_consul_management_token:
+        description: Consul token that may create the ACL policy and the tokens for the primary's lock. Used only with a standby.
+        type: str
+        no_log: true
+        default: "{{ platform_consul_management_token | default('') }}"
+      neo4j_standby_port:
+        description: Mutual TLS port for log shipping and metrics. Must be the same on the primary and the standby.
+        type: int
+        default: 7475
+      neo4j_standby_lease_seconds:
+        description: >-
+          Time after which a primary that cannot renew its lock is killed, in seconds. The standby is promoted after 4/3 of this time. At least 10.
+        type: int
+        default: 15
+      neo4j_standby_max_lag_seconds:
+        description: Maximum lag of a standby that is promoted automatically, in seconds. This limits the writes that a failover can lose. At least 2.
+        type: int
+        default: 5
+      neo4j_standby_check_schedule:
+        description: Schedule of the standby's consistency check, as a systemd C(OnCalendar) expression. Choose a time shortly before the backup.
+        type: str
+        default: "*-*-* 02:30"
       neo4j_backup_schedule:
-        description: Backup schedule, as a systemd C(OnCalendar) expression. A standalone server is stopped during the backup.
+        description: Backup schedule, as a systemd C(OnCalendar) expression. Community Edition is stopped during the backup.
         type: str
         default: "*-*-* 03:30"
       neo4j_backup_keep:
@@ -130,7 +158,7 @@ argument_specs:
     options: *options
   drain:
     short_description: Stop Neo4j
-    description: Stops Neo4j on this host. The service starts again at the next boot.
+    description: Stops Neo4j on this host. The service starts again at the next boot. A primary is stopped only if its standby can take over.
     options: *options
   retire:
     short_description: Stop Neo4j permanently on a host that was removed from the group

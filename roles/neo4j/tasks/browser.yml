@@ -1,7 +1,12 @@
 ---
+- name: Find the directory of the installed Neo4j release
+  ansible.builtin.stat:
+    path: "{{ __neo4j_library }}"
+  register: __neo4j_release
+
 - name: Check whether the installed release includes Neo4j Browser
   ansible.builtin.find:
-    paths: "{{ __neo4j_library }}/.."
+    paths: "{{ __neo4j_release.stat.lnk_source | dirname }}"
     patterns: [neo4j-browser*]
     recurse: true
     depth: 2

@@ -1,4 +1,7 @@
 ---
+- name: Check the change between a standalone server and a pair
+  ansible.builtin.import_tasks: standby_prepare.yml
+
 - name: Check for existing Neo4j data and cluster state
   ansible.builtin.stat:
     path: "{{ neo4j_data_directory }}/data/{{ item }}"
@@ -47,7 +50,8 @@
 
 - name: Write the Neo4j configuration and systemd unit
   sutazai.platform.files:
-    files: "{{ __neo4j_files + (__neo4j_cluster_files if __neo4j_clustered else []) }}"
+    files: >-
+      {{ __neo4j_files + (__neo4j_cluster_files if __neo4j_clustered else __neo4j_standby_files + __neo4j_standby_modules if __neo4j_paired else []) }}
 
 # Since 5.26.22, Neo4j Browser is in web/, next to lib/. The path leads through the link to the installed version.
 - name: Link Neo4j Browser into the home directory

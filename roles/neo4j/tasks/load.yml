@@ -36,7 +36,7 @@
 
     - name: Load the backup and replace the data directory
       ansible.builtin.command:
-        argv: [/bin/sh, -euc, "{{ lookup('sutazai.platform.template', 'restore.sh.j2') }}"]
+        argv: "{{ ([__neo4j_standby, 'pause'] if __neo4j_paired else []) + ['/bin/sh', '-euc', lookup('sutazai.platform.template', 'restore.sh.j2')] }}"
       changed_when: true
   always:
     - name: Delete the extracted backup

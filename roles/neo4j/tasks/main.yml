@@ -12,6 +12,7 @@
   ansible.builtin.include_tasks:
     file: register.yml
     apply: {tags: [neo4j, neo4j_register]}
+  vars: {__neo4j_standby_registered: true}
   tags: [neo4j, neo4j_register]
 - name: Schedule Neo4j backups with a systemd timer
   ansible.builtin.include_tasks:

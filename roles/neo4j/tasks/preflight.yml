@@ -33,8 +33,19 @@
         Neo4j.
     - holds: "{{ not __neo4j_clustered or neo4j_edition == 'enterprise' }}"
       otherwise: >-
-        neo4j_members must have one host with Community Edition, but is {{ neo4j_members | join(', ') }}. Keep one host in the group neo4j, or set
-        neo4j_edition to enterprise.
+        neo4j_members must have one or two hosts with Community Edition, but is {{ neo4j_members | join(', ') }}. Keep at most two hosts in the group
+        neo4j, or set neo4j_edition to enterprise.
+    - holds: "{{ not __neo4j_paired or neo4j_register_service }}"
+      otherwise: neo4j_register_service must be true with a standby, because the primary's lock is in Consul. Add hosts to the group consul_servers.
+    - holds: "{{ not __neo4j_paired or neo4j_settings | intersect(__neo4j_standby_fixed_settings) | length == 0 }}"
+      otherwise: >-
+        neo4j_settings must not set {{ neo4j_settings | intersect(__neo4j_standby_fixed_settings) | join(', ') }} with a standby. Remove the setting.
+    - holds: "{{ not __neo4j_paired or neo4j_standby_port | int not in [neo4j_port | int, neo4j_https_port | int] }}"
+      otherwise: neo4j_standby_port must differ from neo4j_port and neo4j_https_port, but is {{ neo4j_standby_port }}. Choose another port.
+    - holds: "{{ neo4j_standby_lease_seconds | int >= 10 }}"
+      otherwise: neo4j_standby_lease_seconds must be at least 10, but is {{ neo4j_standby_lease_seconds }}.
+    - holds: "{{ neo4j_standby_max_lag_seconds | int >= 2 }}"
+      otherwise: neo4j_standby_max_lag_seconds must be at least 2, but is {{ neo4j_standby_max_lag_seconds }}.
     - holds: "{{ not __neo4j_clustered or neo4j_edition != 'enterprise' or neo4j_members | length == 3 }}"
       otherwise: neo4j_members must have one or three hosts with Enterprise Edition, but is {{ neo4j_members | join(', ') }}. Change the group neo4j.
   loop_control:

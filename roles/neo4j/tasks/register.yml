@@ -15,11 +15,8 @@
     consul_service_name: "{{ neo4j_service }}"
     consul_service_port: "{{ neo4j_port }}"
     consul_service_checks:
-      - name: It answers
-        http: "http://127.0.0.1:{{ __neo4j_local_http_port }}/{{ 'db/neo4j/cluster/available' if __neo4j_clustered else '' }}"
-        header: {Accept: ["{{ '*/*' if __neo4j_clustered else 'application/json' }}"]} # to all others it says 404
-        interval: 10s
-        timeout: 5s
+      # The standby always fails this check. The note keeps Prometheus from counting that as a fault.
+      - "{{ __neo4j_http_check | combine({'interval': '2s', 'notes': 'no fault'} if __neo4j_paired else {}) }}"
       - name: It can be reached
         tcp: "{{ __neo4j_host }}:{{ neo4j_port }}"
         tcp_use_tls: true
@@ -27,3 +24,8 @@
         interval: 10s
         timeout: 2s
   when: neo4j_register_service
+
+# For token rotation. main.yml registers the supervisor before it starts.
+- name: Renew the token of the Neo4j supervisor
+  ansible.builtin.include_tasks: standby_register.yml
+  when: __neo4j_paired and not __neo4j_standby_registered | default(false)

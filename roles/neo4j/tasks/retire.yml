@@ -23,6 +23,15 @@
         consul_service_name: "{{ neo4j_service }}"
       when: neo4j_register_service
 
+    - name: Check whether the Neo4j supervisor is installed
+      ansible.builtin.stat:
+        path: "{{ __neo4j_standby }}"
+      register: __neo4j_supervisor
+
+    - name: Remove the Neo4j supervisor
+      ansible.builtin.include_tasks: standby_remove.yml
+      when: __neo4j_supervisor.stat.exists
+
     - name: Remove the Neo4j systemd unit
       sutazai.platform.files:
         files:

@@ -1,7 +1,12 @@
 ---
+- name: Verify that this Neo4j host is the primary or the standby
+  ansible.builtin.include_tasks: standby_status.yml
+  vars: {__neo4j_settled: true}
+  when: __neo4j_paired and not ansible_check_mode
+
 # In check mode a host may have none yet, and then there is nothing to judge.
 - name: Verify Neo4j's health and authentication
-  when: not ansible_check_mode
+  when: __neo4j_serves and not ansible_check_mode
   module_defaults:
     ansible.builtin.uri:
       url: "{{ __neo4j_url }}{{ __neo4j_query }}"
@@ -41,7 +46,7 @@
 
 - name: Verify Neo4j Browser
   ansible.builtin.include_tasks: browser.yml
-  when: not ansible_check_mode and 'BROWSER' in neo4j_settings['server.http_enabled_modules'] | default('BROWSER')
+  when: __neo4j_serves and not ansible_check_mode and 'BROWSER' in neo4j_settings['server.http_enabled_modules'] | default('BROWSER')
 
 - name: Verify that this Neo4j member participates in the cluster
   ansible.builtin.include_tasks: cluster.yml

@@ -21,13 +21,15 @@ __neo4j_local_http_port: 7474
 __neo4j_url: "https://{{ __neo4j_host }}:{{ neo4j_https_port }}"
 __neo4j_query: /db/neo4j/tx/commit
 __neo4j_settings: "{{ __neo4j_own_settings | combine(__neo4j_cluster_settings if __neo4j_clustered else {}, neo4j_settings) }}"
-__neo4j_clustered: "{{ neo4j_members | length > 1 }}"
+__neo4j_paired: "{{ neo4j_members | length == 2 and neo4j_edition == 'community' }}"
+__neo4j_clustered: "{{ neo4j_members | length > 1 and not __neo4j_paired }}"
 __neo4j_others: "{{ neo4j_members | reject('equalto', inventory_hostname) }}"
 __neo4j_certificates: /run/neo4j-certificates
 __neo4j_certificates_script: "{{ __neo4j_configuration }}/cluster-certificates"
 # Members read certificates only when they start.
 __neo4j_read_at_start: >-
-  {{ [__neo4j_library, __neo4j_settings_file, __neo4j_unit] + ([neo4j_tls_cert_file, neo4j_tls_ca_file] if __neo4j_clustered else []) }}
+  {{ [__neo4j_library, __neo4j_settings_file, __neo4j_unit] + ([neo4j_tls_cert_file, neo4j_tls_ca_file] if __neo4j_clustered else [])
+     + ([__neo4j_standby_package, __neo4j_standby_settings_file] if __neo4j_paired else []) }}
 __neo4j_java_options: >-
   -XX:+UseG1GC -XX:+ExitOnOutOfMemoryError -XX:-OmitStackTraceInFastThrow -XX:+AlwaysPreTouch -XX:+DisableExplicitGC
   -Dio.netty.tryReflectionSetAccessible=true
@@ -75,6 +77,12 @@ __neo4j_own_settings:
   db.tx_log.preallocate: false
   dbms.usage_report.enabled: false
   client.allow_telemetry: false
+__neo4j_http_check:
+  name: It answers
+  http: "http://127.0.0.1:{{ __neo4j_local_http_port }}/{{ 'db/neo4j/cluster/available' if __neo4j_clustered else '' }}"
+  header: {Accept: ["{{ '*/*' if __neo4j_clustered else 'application/json' }}"]} # any other type gets a 404
+  interval: 10s
+  timeout: 5s
 __neo4j_front_settings: "{{ lookup('sutazai.platform.template', 'bolt.cfg.j2') }}"
 __neo4j_files:
   - {path: "{{ __neo4j_configuration }}", state: directory, mode: "0755"}
@@ -86,3 +94,55 @@ __neo4j_files:
   - {path: "{{ __neo4j_backup_drop_in }}", content: "{{ lookup('sutazai.platform.template', 'start-neo4j.conf.j2') }}"}
 # Read on first use if neo4j_artifact_sha256 is empty.
 __neo4j_checksum_url: "https://dist.neo4j.org/{{ neo4j_artifact_file }}.sha256"
+
+__neo4j_standby: /usr/local/sbin/neo4j-standby
+__neo4j_standby_package: /usr/local/lib/sutazai/neo4j-standby/neo4j_standby
+__neo4j_standby_settings_file: "{{ __neo4j_configuration }}/standby.json"
+__neo4j_standby_state_file: "{{ neo4j_data_directory }}/standby/state.json"
+__neo4j_standby_token_file: "{{ __neo4j_configuration }}/consul-token"
+__neo4j_standby_service: "{{ neo4j_service }}-standby"
+__neo4j_standby_check: /etc/systemd/system/neo4j-standby-check
+__neo4j_standby_status: "{{ __neo4j_standby_report.stdout | default('{}', true) | from_json }}"
+# Whether this host runs a Neo4j server. For a pair, standby_status.yml must run first.
+__neo4j_serves: "{{ not __neo4j_paired or __neo4j_standby_status.holds_lock | default(false) }}"
+# Log shipping depends on the role's values.
+__neo4j_standby_fixed_settings: [server.directories.data, server.directories.transaction.logs.root, db.tx_log.preallocate, server.http.enabled]
+__neo4j_standby_settings:
+  name: "{{ inventory_hostname }}"
+  address: "{{ platform_address }}"
+  port: "{{ neo4j_standby_port | int }}"
+  peer_name: "{{ __neo4j_others | first }}"
+  peer_address: "{{ hostvars[__neo4j_others | first].platform_address }}"
+  peer_port: "{{ neo4j_standby_port | int }}"
+  home: "{{ neo4j_data_directory }}"
+  configuration: "{{ __neo4j_configuration }}"
+  run_directory: /run/neo4j-standby
+  backup_directory: "{{ __neo4j_backup_directory }}"
+  backup_keep: "{{ neo4j_backup_keep | int }}"
+  server_command: >-
+    {{ ['/usr/bin/java', '-Xms%dm' | format(neo4j_heap_mb | int), '-Xmx%dm' | format(neo4j_heap_mb | int)] + __neo4j_java_options.split()
+       + ['-cp', __neo4j_library ~ '/*:' ~ neo4j_data_directory ~ '/plugins/*', 'org.neo4j.server.CommunityEntryPoint', '--console-mode'] }}
+  admin_command: [/usr/bin/java, "-Xmx{{ neo4j_heap_mb | int }}m", -cp, "{{ __neo4j_library }}/*", org.neo4j.cli.AdminTool]
+  http_port: "{{ __neo4j_local_http_port }}"
+  consul_url: http://127.0.0.1:8500
+  consul_key: "neo4j/{{ neo4j_service }}/lock"
+  token_file: "{{ __neo4j_standby_token_file }}"
+  ca_file: "{{ neo4j_tls_ca_file }}"
+  cert_file: "{{ neo4j_tls_cert_file }}"
+  key_file: "{{ neo4j_tls_cert_file | splitext | first }}.key"
+  lease_seconds: "{{ neo4j_standby_lease_seconds | int }}"
+  max_lag_seconds: "{{ neo4j_standby_max_lag_seconds | int }}"
+__neo4j_standby_modules: >-
+  {%- set files = [] -%}
+  {%- for path in query('ansible.builtin.fileglob', 'neo4j_standby/*.py') | sort -%}
+  {%- set _ = files.append({'path': __neo4j_standby_package ~ '/' ~ path | basename, 'content': lookup('ansible.builtin.file', path, rstrip=false)}) -%}
+  {%- endfor -%}
+  {{ files }}
+__neo4j_standby_files:
+  - {path: "{{ __neo4j_standby_package | dirname }}", state: directory, mode: "0755"}
+  - {path: "{{ __neo4j_standby_package }}", state: directory, mode: "0755"}
+  - {path: "{{ __neo4j_backup_directory }}", state: directory, owner: "{{ __neo4j_user }}", group: "{{ __neo4j_user }}", mode: "0700"}
+  - {path: "{{ __neo4j_standby_settings_file }}", content: "{{ __neo4j_standby_settings | to_nice_json }}\n"}
+  - {path: "{{ __neo4j_standby }}", content: "{{ lookup('sutazai.platform.template', 'neo4j-standby.j2') }}", mode: "0755"}
+  - {path: "{{ __neo4j_standby_check }}.service", content: "{{ lookup('sutazai.platform.template', 'standby-check.service.j2') }}"}
+  - {path: "{{ __neo4j_standby_check }}.timer", content: "{{ lookup('sutazai.platform.template', 'standby-check.timer.j2') }}"}

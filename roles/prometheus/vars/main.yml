@@ -125,7 +125,7 @@ __prometheus_jobs:
       - {target_label: job, replacement: queues}
       - {target_label: __metrics_path__, replacement: /metrics/detailed}
 
-__prometheus_rules: [hosts, consul, rabbitmq, redis, redis_replicas, postgresql, postgresql_replicas, edge, models, autoscaler, tracing, migration]
+__prometheus_rules: [hosts, consul, rabbitmq, redis, redis_replicas, postgresql, postgresql_replicas, edge, models, autoscaler, tracing, migration, neo4j]
 # A group of one host has no replica to miss, so its file <group>_replicas is empty. The inventory decides: metrics would also omit lost hosts.
 __prometheus_rule_files: >-
   {%- set files = [] -%}

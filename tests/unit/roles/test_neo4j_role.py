@@ -21,6 +21,7 @@ INVENTORY = {
     "neo4j_licence": "commercial",
 }
 ALONE = {"neo4j_members": ["graph-2"], "neo4j_edition": "community", "neo4j_licence": "none"}
+PAIR = ALONE | {"neo4j_members": MEMBERS[:2], "neo4j_register_service": True}
 VOTES = {"participatingInRaftGroup": True, "leader": "30edc1c4"}
 
 
@@ -42,6 +43,7 @@ def test_members_know_each_other_and_let_nobody_in_without_a_certificate():
 
 def test_the_community_edition_has_none_of_that_as_it_would_not_start():
     assert not [name for name in settings(**ALONE) if "cluster" in name]
+    assert settings(**PAIR) == settings(**ALONE)
 
 
 @pytest.mark.parametrize(
@@ -52,6 +54,10 @@ def test_the_community_edition_has_none_of_that_as_it_would_not_start():
         ({"neo4j_licence": "none"}, False),
         ({"neo4j_edition": "community"}, False),
         ({"neo4j_members": MEMBERS[:2]}, False),
+        (PAIR, True),
+        (PAIR | {"neo4j_register_service": False}, False),
+        (PAIR | {"neo4j_settings": {"db.tx_log.preallocate": True}}, False),
+        (PAIR | {"neo4j_standby_port": 7473}, False),
     ],
 )
 def test_only_what_the_edition_allows_passes(variables, passes):

@@ -112,7 +112,9 @@ INVALID: dict[str, list[tuple[str, object, str]]] = {
         ("port", 7690, "must not be 7690"),
         ("https_port", 7474, "or 7474"),
         ("data_directory", "/a b", "but is /a b"),
-        ("members", ["a", "b", "c"], "one host with Community Edition"),
+        ("members", ["a", "b", "c"], "one or two hosts with Community Edition"),
+        ("standby_lease_seconds", 9, "but is 9"),
+        ("standby_max_lag_seconds", 1, "but is 1"),
     ],
     "ollama": [
         ("artifact_sha256", "abc", "but is abc"),

@@ -283,9 +283,12 @@ CASES = [
         ("There are 2 RabbitMQ nodes", "group rabbitmq", "Use 3 or 5 hosts"),
     ),
     Case(
-        "2 Neo4j hosts",
-        both(add("neo4j", graph_1="10.20.0.71", graph_2="10.20.0.72"), put(neo4j_password="p1k7Qm2XvT9pLzR4bWc8Nf5H")),
-        ("There are 2 Neo4j hosts (graph-1, graph-2)", "group neo4j", "Use 1 host"),
+        "3 Neo4j hosts",
+        both(
+            add("neo4j", graph_1="10.20.0.71", graph_2="10.20.0.72", graph_3="10.20.0.73"),
+            put(neo4j_password="p1k7Qm2XvT9pLzR4bWc8Nf5H"),
+        ),
+        ("There are 3 Neo4j hosts (graph-1, graph-2, graph-3)", "group neo4j", "Use 1 host"),
     ),
     Case(
         "Neo4j without its licence",
