@@ -504,7 +504,7 @@ components:
     alone: true
     speaks: each
     certificate_names: [neo4j]
-    connect: "bolt+s://neo4j.service.consul:7687"
+    connect: "bolt://neo4j.service.consul:7687 (TLS)"
     credentials: neo4j, neo4j_password
     roles:
       neo4j:
@@ -515,10 +515,12 @@ components:
         ports:
           - {held_by: [haproxy], ports: [neo4j_port, neo4j_https_port],
              purpose: Bolt and HTTP, sources: [all, data_clients, operators], tls: true, auth: password}
+          - {ports: [neo4j_standby_port], where: {neo4j_edition: community},
+             purpose: log shipping and metrics of a standby, sources: [neo4j, monitoring], tls: true, auth: host certificate}
           - {held_by: [java], ports: [6000, 7000, 7688], where: {neo4j_edition: enterprise},
              purpose: cluster traffic, sources: [neo4j], tls: true, auth: host certificate}
           - {held_by: [java], ports: [6362], where: {neo4j_edition: enterprise}}
-        units: [neo4j, sutazai-guard-neo4j, neo4j-backup]
+        units: [neo4j, sutazai-guard-neo4j, neo4j-backup, neo4j-standby-check]
 
   - name: workers
     title: Workers
