@@ -61,6 +61,7 @@
         marker: "{{ __marker }}"
       register: __recover_found
       ignore_unreachable: true
+      any_errors_fatal: false # the plan reports unreachable and failed hosts
 
     - name: Print the plan and check its confirmation
       ansible.builtin.import_tasks: parts/recover/confirm.yml
@@ -73,7 +74,7 @@
         label: "{{ __step.title }}: {{ __step.action }} on {{ __step.host }}"
 
     - name: Mark the new machines, so that another run resumes with the installation
-      ansible.builtin.copy: {dest: "{{ __marker }}", content: "", mode: "0600"}
+      ansible.builtin.copy: {dest: "{{ __marker }}", content: "{{ __lost | join(' ') }}", mode: "0600"}
       when: inventory_hostname in __lost
 
     - name: Clear the cached facts of the lost machines

@@ -36,7 +36,7 @@ options:
       - V(stop_hosts) does the same for all O(hosts) at once.
       - >-
         V(fill_disk) allocates all free space of the file system of O(directory), except the blocks that are reserved for root. The module
-        refuses a container's root file system, whose disk belongs to another machine.
+        accepts only a tmpfs or a loop device in a container, whose other disks belong to another machine.
     type: str
     required: true
     choices: [kill_process, pause_process, use_up_memory, isolate_host, cut_from_majority, stop_host, stop_hosts, fill_disk]
@@ -224,11 +224,16 @@ class Host:
             )
 
     def check_disk(self, directory: str) -> None:
-        kind = self.run(["stat", "-f", "-c", "%T", directory], failure=f"Cannot inject fill_disk in {directory}")
-        if kind == "overlayfs":
+        code, output, error = ask(self.module, ["findmnt", "-n", "-o", "FSTYPE,SOURCE", "--target", directory])
+        if code or not output.split():
+            self.module.fail_json(msg=f"Cannot inject fill_disk: no file system found for {directory}. {error}")
+        kind, _space, source = output.strip().splitlines()[-1].partition(" ")
+        if kind == "tmpfs" or source.strip().startswith("/dev/loop"):
+            return
+        if kind == "overlay" or ask(self.module, ["systemd-detect-virt", "--container"])[1].strip() != "none":
             self.module.fail_json(
-                msg=f"Cannot inject fill_disk: {directory} is on a container's root file system, so the disk of the "
-                "machine that runs the container would fill up. Mount a file system of its own there."
+                msg=f"Cannot inject fill_disk: this host is a container, so {directory} may be on the disk of another "
+                "machine. Mount a tmpfs or a loop device there."
             )
 
     @contextmanager

@@ -19,7 +19,7 @@ options:
     choices: [consul_servers, postgresql, redis, rabbitmq, swarm_managers]
     default: []
   marker:
-    description: File that exists on a new machine while an unfinished recovery installs it.
+    description: File that exists on a new machine while an unfinished recovery installs it. It lists that recovery's lost hosts.
     type: path
     required: true
 extends_documentation_fragment: [sutazai.platform.recovery]
@@ -41,9 +41,10 @@ installed:
   returned: always
   type: bool
 recovering:
-  description: Whether O(marker) exists.
+  description: The hosts that O(marker) lists. Empty if the file does not exist.
   returned: always
-  type: bool
+  type: list
+  elements: str
 clusters:
   description: The host's state in each cluster, or the key C(error) if the state cannot be read.
   returned: always
@@ -51,6 +52,7 @@ clusters:
 """
 
 import os
+from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -76,10 +78,11 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
+    marker = Path(module.params["marker"])
     module.exit_json(
         changed=False,
         installed=os.path.exists(INSTALLATION),
-        recovering=os.path.exists(module.params["marker"]),
+        recovering=marker.read_text(encoding="utf-8").split() if marker.exists() else [],
         clusters={group: inspect(module, group) for group in module.params["clusters"]},
     )
 

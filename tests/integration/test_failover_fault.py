@@ -257,9 +257,19 @@ def test_a_disk_is_full_until_the_fault_is_reverted(host):
         subprocess.run(["umount", disk], check=True)
 
 
-def test_the_disk_of_a_containers_machine_is_not_filled(host):
-    for name, script in (("stat", "echo overlayfs"), ("fallocate", f"echo fallocate >> {host.log}")):
-        (host.home / "bin" / name).write_text(f"#!/bin/sh\n{script}\n")
+@pytest.mark.parametrize(
+    ("mount", "container", "message"),
+    [
+        ("overlay overlay", "none", "is a container"),
+        ("ext4 /dev/vda[/var/lib/docker/volumes/data]", "docker", "is a container"),
+        ("ext4 /dev/vda", "", "is a container"),
+        ("", "none", "no file system found"),
+    ],
+)
+def test_the_disk_of_a_containers_machine_is_not_filled(host, mount, container, message):
+    outputs = {"findmnt": f"'{mount}'", "systemd-detect-virt": container, "fallocate": f"fallocate >> {host.log}"}
+    for name, output in outputs.items():
+        (host.home / "bin" / name).write_text(f"#!/bin/sh\necho {output}\n")
         (host.home / "bin" / name).chmod(0o755)
-    assert "container's root file system" in host.run(fault="fill_disk", directory=str(host.home))["msg"]
+    assert message in host.run(fault="fill_disk", directory=str(host.home))["msg"]
     assert host.told == []

@@ -26,8 +26,8 @@
         fail_msg: "Nothing was changed. {{ __problem }}"
       vars:
         __problem: >-
-          {{ 'No machine responds as ' ~ __recover_plan.unreachable | join(', ') ~ '. Switch the old machines off for good, start new ones with plain Debian at '
-             ~ "the inventory's addresses, and add their host keys to known_hosts." if __recover_plan.unreachable
+          {{ 'No machine responds as ' ~ __recover_plan.unreachable | join(', ') ~ '. Switch the old machines off for good, start new ones with '
+             ~ "plain Debian at the inventory's addresses, and add their host keys to known_hosts." if __recover_plan.unreachable
              else 'Check mode ends here, because the installation needs the quorums.' if ansible_check_mode
              else '' if __recover_plan.resumed or recover_confirm | default('') == __recover_plan.code
              else ('The plan differs from the one that you confirmed. ' if recover_confirm is defined else '')

@@ -13,11 +13,14 @@ from ansible_collections.sutazai.platform.plugins.module_utils.recovery.clusters
 from ansible_collections.sutazai.platform.plugins.module_utils.recovery.model import (
     Cluster,
     Facts,
+    Plan,
     RecoveryError,
     short_name,
 )
 
 Groups = Mapping[str, Sequence[str]]
+#: Clusters of which no other host keeps state, so site.yml can create them again.
+INDEPENDENT = ("redis", "rabbitmq")
 #: Data of which every host of the group has a copy.
 COPIED = {
     "backup": "PostgreSQL's backups and WAL archive on the platform's hosts.",
@@ -33,14 +36,21 @@ UNSHARED = {
 }
 
 
+def _is_resumed(facts: Facts, lost: Sequence[str]) -> bool:
+    """A recovery of other hosts needs its own plan and confirmation."""
+    return set(facts.get("recovering") or ()) == set(lost)
+
+
 def _check_hosts(found: Mapping[str, Facts], lost: Sequence[str]) -> None:
     problems = []
     for name, facts in found.items():
-        if name not in lost and facts.get("unreachable"):
+        if facts.get("failed") and not facts.get("unreachable"):
+            problems.append(f"Cannot read the state of {name}: {facts.get('msg', '')}")
+        elif name not in lost and facts.get("unreachable"):
             problems.append(f"{name} is unreachable. Start it, or add it to recover_lost_hosts.")
         elif name not in lost and not facts["installed"]:
             problems.append(f"{name} has no installation of the platform. Add it to recover_lost_hosts.")
-        elif name in lost and facts.get("installed") and not facts["recovering"]:
+        elif name in lost and facts.get("installed") and not _is_resumed(facts, lost):
             problems.append(
                 f"{name} still has the platform's files. Remove it from recover_lost_hosts, or reinstall Debian."
             )
@@ -56,16 +66,18 @@ def _other_losses(groups: Groups, lost: Sequence[str]) -> list[str]:
     return losses
 
 
-def _cluster(group: str, found: Mapping[str, Facts], lost: Sequence[str], groups: Groups, addresses: Facts) -> Cluster:
+def _plan(group: str, found: Mapping[str, Facts], lost: Sequence[str], groups: Groups, addresses: Facts) -> Plan:
     survivors = {name: found[name]["clusters"][group] for name in groups[group] if name not in lost}
+    if not survivors and group in INDEPENDENT:
+        return Plan("No member survived, so a new cluster is created.", ["ALL its data. Restore a backup afterwards."])
     if not survivors:
-        raise RecoveryError(
-            "No member survived. Install it again and restore its backup; see docs/disaster-recovery.md."
-        )
+        raise RecoveryError("No member survived. Rebuild the platform from its backups; see docs/disaster-recovery.md.")
     for name, facts in survivors.items():
         if "error" in facts:
             raise RecoveryError(f"Cannot read the state of {name}: {facts['error']}")
-    return Cluster({name: addresses[name] for name in groups[group] if name in lost}, survivors, addresses)
+    cluster = Cluster({name: addresses[name] for name in groups[group] if name in lost}, survivors, addresses)
+    plan: Plan = CLUSTERS[group][1].plan(cluster)
+    return plan
 
 
 def recovery_plan(
@@ -74,13 +86,13 @@ def recovery_plan(
     """`found` has the result of recovery_info for every host. Raises RecoveryError."""
     _check_hosts(found, lost)
     waiting = [name for name in lost if found[name].get("unreachable")]
-    if any(found[name].get("recovering") for name in lost):
+    if any(_is_resumed(found[name], lost) for name in lost):
         return {"report": [], "steps": [], "code": "", "resumed": True, "unreachable": waiting}
     report, steps = [], []
-    for group, (title, code) in CLUSTERS.items():
+    for group, (title, _code) in CLUSTERS.items():
         if set(groups.get(group, ())) & set(lost):
             try:
-                plan = code.plan(_cluster(group, found, lost, groups, addresses))
+                plan = _plan(group, found, lost, groups, addresses)
             except RecoveryError as error:
                 raise RecoveryError(f"{title}: {error}") from error
             report += [f"{title}: {plan.summary}", *(f"  Lost: {loss}" for loss in plan.losses or ["nothing."])]
@@ -96,5 +108,7 @@ def recovery_plan(
             steps.append({"cluster": group, "title": title, "host": host, "action": "forget", "arguments": arguments})
     if others := _other_losses(groups, lost):
         report += ["Other data:", *(f"  Lost: {loss}" for loss in others)]
+    if steps:
+        report.append("This plan assumes that no survivor was cut off before the disaster. Such a host has older data.")
     digest = hashlib.sha256(json.dumps([sorted(lost), report]).encode()).hexdigest()
     return {"report": report, "steps": steps, "code": f"recover-{digest[:8]}", "resumed": False, "unreachable": waiting}

@@ -65,9 +65,13 @@ def plan(cluster: Cluster) -> Plan:
     chosen = max(survivors, key=lambda name: (survivors[name]["timeline"], survivors[name]["position"]))
     facts = survivors[chosen]
     steps = [Step(chosen, "promote", {"scope": facts["scope"], "member": chosen, "survivors": list(survivors)})]
-    if _has_every_commit(cluster, facts):
-        return Plan(f"{chosen} is promoted. The leader or a synchronous standby survived.", steps=steps)
     last = f"its last replayed commit, at {facts['replayed_at']}" if facts["replayed_at"] else "its last WAL record"
+    if _has_every_commit(cluster, facts):
+        return Plan(
+            f"{chosen} is promoted. The leader or a synchronous standby survived, according to Consul's last known state.",
+            [f"nothing, unless {chosen} was cut off before the disaster. Then any transaction after {last}."],
+            steps,
+        )
     return Plan(
         f"{chosen} is promoted, although it was not known as a synchronous standby.",
         [f"Transactions that {chosen} had not received: any after {last}."],

@@ -62,6 +62,11 @@ def plan(cluster: Cluster) -> Plan:
         return Plan("The quorum is intact. The new node rejoins.", [classic])
     if facts["khepri"]:
         raise RecoveryError("The cluster stores its metadata in Khepri, for which this playbook has no recovery.")
+    if facts["major_version"] < 4 and cluster.has_majority:
+        minority = (
+            f"Quorum queues that had most of their replicas on {', '.join(cluster.lost)}. Delete them afterwards."
+        )
+        return Plan("The quorum is intact. The new nodes rejoin.", [classic, minority])
     if facts["major_version"] < 4:
         return Plan(
             "RabbitMQ 3 cannot shrink a quorum queue, so a new cluster is created from the inventory. "
@@ -77,7 +82,7 @@ def plan(cluster: Cluster) -> Plan:
             classic,
         ],
         [
-            *(Step(name, "stop") for name in survivors),
+            *(Step(name, "stop") for name in reversed(survivors)),  # the last node to stop must start first
             Step(first, "start", {"force_boot": True}),
             *(Step(name, "start", {"force_boot": False}) for name in others),
             Step(first, "shrink", {"nodes": nodes}),

@@ -16,14 +16,14 @@ MANAGER_PORT = 2377
 
 
 def inspect(_module: AnsibleModule) -> dict[str, Any]:
-    """A manager without a leader reports no Raft index, so the time of its last log write stands in. 0 means no log."""
+    """A manager without a leader reports no Raft index, so the most advanced manager is unknown."""
     raft = Path(Engine(SOCKET).get("/info")["DockerRootDir"]) / "swarm" / "raft"
-    return {"written_at": max((path.stat().st_mtime for path in raft.glob("wal*/*.wal")), default=0)}
+    return {"has_log": any(raft.glob("wal*/*.wal"))}
 
 
 def plan(cluster: Cluster) -> Plan:
     addresses = {"addresses": list(cluster.lost.values())}
-    chosen = max(cluster.survivors, key=lambda name: cluster.survivors[name]["written_at"])
+    chosen = max(cluster.survivors, key=lambda name: cluster.survivors[name]["has_log"])
     if cluster.has_majority:
         first = next(iter(cluster.survivors))
         return Plan("The quorum is intact. The lost managers are removed.", steps=[Step(first, "forget", addresses)])
@@ -34,7 +34,7 @@ def plan(cluster: Cluster) -> Plan:
         [f"Service changes that {chosen} had not received, normally those of the last second."],
         [
             Step(chosen, "force_new_cluster", {"address": cluster.addresses[chosen]}),
-            *(Step(name, "leave") for name in others if cluster.survivors[name]["written_at"]),
+            *(Step(name, "leave") for name in others if cluster.survivors[name]["has_log"]),
             Step(
                 chosen, "forget", {"addresses": addresses["addresses"] + [cluster.addresses[name] for name in others]}
             ),

@@ -209,7 +209,8 @@ class Service:
     def _specification(self, present: Json | None, ids: Mapping[str, str]) -> dict[str, Any]:
         given = self.given
         replicas = model.wanted_replicas(given["replicas"], given["initial_replicas"], present and present["Spec"])
-        return model.specification(given, replicas, self._names, ids)
+        spec = model.specification(given, replicas, self._names, ids)
+        return model.with_rebalancing(spec, present["Spec"]) if present else spec
 
     def compare(self, present: Json | None) -> Change:
         wanted = self._specification(present, {})

@@ -24,6 +24,7 @@ LOGIN = "sutazai.registry-login"
 APPLICATION = "sutazai.application"
 #: Marks a service that must never run twice.
 SINGLETON = "sutazai.singleton"
+REBALANCING = "swarm.autoscaler.rebalancing"
 #: Records the result of a job: completed or failed.
 JOB_RESULT = "sutazai.job"
 #: Docker's limit for the names of secrets and configs.
@@ -300,6 +301,12 @@ def wanted_replicas(replicas: int, initial: int, present: Mapping[str, Any] | No
     if replicas != KEEP:
         return replicas
     return replicas_of(present) if present and "Replicated" in present["Mode"] else initial
+
+
+def with_rebalancing(wanted: dict[str, Any], present: Mapping[str, Any]) -> dict[str, Any]:
+    """Keeps the label with which the autoscaler finishes a rebalancing."""
+    kept = {name: value for name, value in (present.get("Labels") or {}).items() if name == REBALANCING}
+    return {**wanted, "Labels": {**wanted["Labels"], **kept}}
 
 
 def differences(wanted: Any, present: Any, path: str = "") -> list[str]:

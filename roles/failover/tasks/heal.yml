@@ -1,9 +1,11 @@
 ---
-- name: Wait until the host is reachable again
+- name: Wait until the stopped hosts are reachable again
   ansible.builtin.wait_for_connection:
     timeout: "{{ failover_recovery_timeout_seconds }}"
     sleep: 1
-  when: failover_test.fault in __failover_power_faults and inventory_hostname in __failover_stopped | map(attribute='name')
+  delegate_to: "{{ item }}"
+  loop: "{{ __failover_stopped | map(attribute='name') if failover_test.fault in __failover_power_faults else [] }}"
+  run_once: true
 
 # Asked at once, a cluster that hasn't noticed yet would call itself healthy.
 - name: Wait for the cluster to detect the fault

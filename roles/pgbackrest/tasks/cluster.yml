@@ -19,6 +19,11 @@
     argv: "{{ __pgbackrest_repository_command + ['--log-level-console=error', 'stanza-create'] }}"
   become: true
   become_user: postgres
+  register: __pgbackrest_stanza_created
+  # 50: an archive-push holds the lock, because the leader already sends WAL to a replaced repository host.
+  until: __pgbackrest_stanza_created.rc | default(0) != 50
+  retries: 30
+  delay: 1
   changed_when: true
   when: __pgbackrest_found.answers and not __pgbackrest_found.stanza_exists
 

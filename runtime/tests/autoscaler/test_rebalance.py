@@ -101,14 +101,29 @@ def test_a_count_that_another_client_sets_meanwhile_is_kept():
     assert LABEL not in swarm.spec["Labels"]
 
 
-def test_tasks_that_do_not_start_are_removed_and_retried_after_an_hour():
+def failed_attempt():
     swarm = Swarm(a=2, b=0)
     swarm.full = True
-    swarm.run(3600)
-    assert (swarm.counts, swarm.updates) == ({"a": 2, "b": 0}, [3, 2])
-    swarm.full = False
+    swarm.run(300)
+    assert (swarm.counts, swarm.updates) == ({"a": 2, "b": 0}, [3, 3])
+    assert LABEL not in swarm.spec["Labels"]
+    swarm.spec["Mode"]["Replicated"]["Replicas"], swarm.full = 2, False  # as the scaling rules would
+    return swarm
+
+
+def test_a_failed_attempt_stops_no_task_and_is_retried_after_an_hour():
+    swarm = failed_attempt()
+    swarm.run(3300)
+    assert swarm.updates == [3, 3]
     swarm.run(300)
     assert swarm.counts == {"a": 1, "b": 1}
+
+
+def test_a_failed_attempt_does_not_delay_the_move_to_another_node():
+    swarm = failed_attempt()
+    swarm.members, swarm.counts = {name: node(name) for name in "ac"}, {"a": 2, "c": 0}
+    swarm.run(150)
+    assert swarm.counts == {"a": 1, "c": 1}
 
 
 def test_nodes_with_the_same_label_are_one_failure_domain():

@@ -32,7 +32,7 @@ class Rebalancer:
         self._engine, self._clock = engine, clock
         self._placements: dict[str, Placement] = {}
         self._since: dict[str, tuple[object, float]] = {}
-        self._tried: dict[str, tuple[list[int], float]] = {}
+        self._tried: dict[str, tuple[dict[str, int], float]] = {}
 
     def observe(self, services: Mapping[str, Service]) -> dict[tuple[str, Labels], float]:
         """Reads the placement of all services. Returns the metrics of those with several replicas."""
@@ -58,19 +58,19 @@ class Rebalancer:
         uneven = placement.moves > 0 and placement.running == service.replicas
         waited = self._unchanged_for(service, ("uneven", set(placement.tasks)) if uneven else "even")
         distribution = sorted(placement.tasks.values())
-        tried, tried_at = self._tried.get(service.name, ([], 0.0))
+        tried, tried_at = self._tried.get(service.name, ({}, 0.0))
         if placement.moves == 0 and placement.tasks.keys() == placement.domains.keys():
             self._tried.pop(service.name, None)
         if (
             not uneven
             or waited < SETTLE_SECONDS
-            or (tried == distribution and self._clock() < tried_at + RETRY_SECONDS)
+            or (tried == placement.tasks and self._clock() < tried_at + RETRY_SECONDS)
         ):
             return False
         larger = service.replicas + min(placement.moves, BATCH)
         log.info("Rebalancing %s (%s tasks per node): scaling out to %d.", service.name, distribution, larger)
         self._update(service, larger, f"{service.replicas}:{larger}")
-        self._tried[service.name] = distribution, self._clock()
+        self._tried[service.name] = dict(placement.tasks), self._clock()
         return True
 
     def _finish(self, service: Service, placement: Placement) -> None:
@@ -83,7 +83,10 @@ class Rebalancer:
         if self._unchanged_for(service, ("started", healthy)) < (HEALTHY_SECONDS if healthy else START_SECONDS):
             return
         if not healthy:
+            # Swarm would stop the healthy tasks of the fullest node, and keep those that fail.
             log.warning("The new tasks of %s did not start. Check `docker service ps %s`.", service.name, service.name)
+            self._update(service, service.replicas, "")
+            return
         log.info("Rebalancing %s: scaling in to %s.", service.name, counts[1])
         self._update(service, int(counts[1]), "")
 

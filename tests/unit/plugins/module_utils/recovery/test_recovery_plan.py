@@ -5,12 +5,12 @@ from __future__ import annotations
 import pytest
 from ansible_collections.sutazai.platform.plugins.filter.recovery_plan import recovery_plan
 
-BLANK = {"installed": False, "recovering": False}
+BLANK = {"installed": False, "recovering": []}
 STANDBY = {"scope": "pg", "primary": False, "timeline": 1, "position": 10, "replayed_at": "12:00", "quorum": 0}
 FACTS = {
     "consul_servers": {"node_id": "id"},
     "rabbitmq": {"major_version": 4, "khepri": False},
-    "swarm_managers": {"written_at": 5},
+    "swarm_managers": {"has_log": True},
     "postgresql": STANDBY | {"leader": "a", "synchronous": ["b"]},
 }
 
@@ -31,10 +31,11 @@ def steps(planned):
 @pytest.mark.parametrize(
     ("arguments", "problem"),
     [
-        ({"hosts": {"a": {"installed": True, "recovering": False}}}, "a still has the platform's files"),
+        ({"hosts": {"a": {"installed": True, "recovering": []}}}, "a still has the platform's files"),
         ({"hosts": {"c": {"unreachable": True}}}, "c is unreachable"),
         ({"hosts": {"c": BLANK}}, "c has no installation"),
-        ({"lost": "abc"}, "RabbitMQ: No member survived"),
+        ({"hosts": {"a": {"installed": True, "recovering": ["a"]}}}, "a still has the platform's files"),
+        ({"hosts": {"a": {"failed": True, "msg": "no Python"}}}, "Cannot read the state of a: no Python"),
         ({"c": {"error": "timed out"}}, "RabbitMQ: Cannot read the state of c: timed out"),
         ({"c": {"khepri": True}}, "Khepri"),
     ],
@@ -45,13 +46,19 @@ def test_refusals(arguments, problem):
     assert "steps" not in refused
 
 
+def test_a_cluster_without_survivors_is_created_again_only_if_nothing_else_has_its_state():
+    planned = plan("rabbitmq", lost="abc")
+    assert (planned["steps"], planned["report"][1]) == ([], "  Lost: ALL its data. Restore a backup afterwards.")
+    assert "PostgreSQL: No member survived" in plan("postgresql", lost="abc")["problem"]
+
+
 def test_a_lost_host_without_a_new_machine_is_named_next_to_the_plan():
     planned = plan("rabbitmq", hosts={"a": {"unreachable": True}})
     assert (planned["unreachable"], planned["code"]) == (["a"], plan("rabbitmq")["code"])
 
 
 def test_no_quorum_is_forced_again_once_the_installation_has_started():
-    planned = plan("consul_servers", hosts={"a": {"installed": True, "recovering": True}})
+    planned = plan("consul_servers", hosts={"a": {"installed": True, "recovering": ["b", "a"]}})
     assert (planned["resumed"], planned["steps"]) == (True, [])
 
 
@@ -74,10 +81,21 @@ def test_a_lost_client_is_removed_too():
     assert plan("consul_servers", lost="z")["steps"][0]["arguments"] == {"nodes": ["z"]}
 
 
-def test_the_swarm_continues_from_the_manager_that_wrote_last():
-    planned = plan("swarm_managers", "abcde", "abc", e={"written_at": 6})
-    assert steps(planned) == ["e force_new_cluster", "d leave", "e forget"]
-    assert "10.0.0.100" in planned["steps"][-1]["arguments"]["addresses"]
+def test_the_swarm_continues_from_the_first_manager_with_a_raft_log():
+    assert steps(plan("swarm_managers", "abcde", "abc", d={"has_log": False})) == ["e force_new_cluster", "e forget"]
+    planned = plan("swarm_managers", "abcde", "abc")
+    assert steps(planned) == ["d force_new_cluster", "e leave", "d forget"]
+    assert "10.0.0.101" in planned["steps"][-1]["arguments"]["addresses"]
+
+
+def test_the_rabbitmq_node_that_stops_last_starts_first():
+    assert steps(plan("rabbitmq", "abcde", "abc"))[:4] == ["e stop", "d stop", "d start", "e start"]
+
+
+def test_rabbitmq_3_keeps_its_data_while_it_has_a_majority():
+    planned = plan("rabbitmq", "abcde", c={"major_version": 3})
+    assert planned["steps"] == []
+    assert "most of their replicas on a, b" in planned["report"][2]
 
 
 def test_rabbitmq_3_announces_the_loss_of_all_messages():
@@ -99,7 +117,8 @@ def test_rabbitmq_3_announces_the_loss_of_all_messages():
 def test_postgresql_loses_nothing_only_if_the_survivor_has_every_commit(facts, loses):
     planned = plan("postgresql", c=facts)
     assert steps(planned) == ["c promote"]
-    assert planned["report"][1].endswith("last replayed commit, at 12:00." if loses else "nothing.")
+    assert planned["report"][1].startswith("  Lost: Transactions" if loses else "  Lost: nothing, unless")
+    assert planned["report"][1].endswith("last replayed commit, at 12:00.")
 
 
 def test_the_most_advanced_postgresql_member_is_promoted_unless_one_leads():
@@ -110,7 +129,7 @@ def test_the_most_advanced_postgresql_member_is_promoted_unless_one_leads():
 
 def test_the_code_changes_with_the_announced_losses():
     plain, with_backups = plan("postgresql"), plan("postgresql", groups={"backup": ["a", "b"], "registry": ["a", "c"]})
-    assert with_backups["report"][2:] == [
+    assert with_backups["report"][2:4] == [
         "Other data:",
         "  Lost: PostgreSQL's backups and WAL archive on the platform's hosts.",
     ]

@@ -105,6 +105,11 @@ def test_a_diff_has_the_values_at_the_paths():
     assert model.excerpt({}, paths) == dict.fromkeys(paths)
 
 
+def test_the_autoscalers_rebalancing_label_is_no_difference():
+    present = spec(labels={model.REBALANCING: "2:3", "other": "1"})
+    assert model.changes(model.with_rebalancing(spec(labels={}), present), present) == ["Labels.other"]
+
+
 def test_the_number_stays_with_whoever_sets_it():
     assert model.wanted_replicas(model.KEEP, 10, None) == 10
     assert model.wanted_replicas(model.KEEP, 10, spec(replicas=23)) == 23
