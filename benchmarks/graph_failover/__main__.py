@@ -52,7 +52,7 @@ def query(host: Host, statement: str, database: str = "neo4j", password: str = P
     body = json.dumps({"statements": [{"statement": statement}]}).encode()
     headers = {"Authorization": f"Basic {login}", "Content-Type": "application/json"}
     with DIRECT.open(
-        urllib.request.Request(f"{host.url}/db/{database}/tx/commit", body, headers),  # noqa: S310 - loopback
+        urllib.request.Request(f"{host.url}/db/{database}/tx/commit", body, headers),  # noqa: S310 - on loopback
         timeout=60,
     ) as response:
         result = json.load(response)

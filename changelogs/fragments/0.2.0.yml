@@ -13,7 +13,14 @@ major_changes:
   - The new role ``firewall`` generates default-deny nftables rules from the inventory. New inventories enable it; existing ones set ``firewall_enabled``.
   - POST ``/v1/erasures`` removes the texts of a tenant, an agent or a task from Redis, the history, the agents' memory and the dead letters.
   - The variable ``applications`` runs the services of Compose files in the Swarm, with the platform's stores under their usual names.
+  - Agent memory can be stored in PostgreSQL with pgvector, which new inventories do. ``move_memory`` moves it from Chroma while agents read and write.
+  - With ``platform_backup_bucket``, encrypted backups go to S3-compatible storage. ``restore_drill`` tests them, and ``rebuild`` restores a whole platform.
+  - The playbook ``recover`` restores clusters that have lost their quorum for good. It prints what is lost and needs a confirmation.
 minor_changes:
+  - neo4j - two Community hosts run a primary and a standby with fenced automatic failover.
+  - autoscaler - agents are rebalanced after a host returns, unless ``autoscaler_rebalance`` is false. The alert ``SwarmServiceInOneFailureDomain`` is new.
+  - failover - new faults ``stop_all_hosts``, ``stop_failure_domain`` and ``fill_disk``.
+  - celery - ``celery_history_retention_days`` deletes old tasks from the history. It is off by default.
   - migration - ``report.yml`` lists each object of the old platform as moved, left behind or blocking, and changes nothing.
   - migration - ``release.yml`` adds new tables, columns and queues. ``force_rollback.yml`` rolls back while the new platform is down.
   - migration - a Docker Compose project moves to an application with its stores. Neo4j, Chroma, Qdrant, and several databases and virtual hosts also move.
@@ -91,6 +98,12 @@ security_fixes:
     keys and the tracing and monitoring passwords if others can read the journals.
   - A tarball that was built from a checkout contained its inventories and their secrets. Inventories, vaults and keys are no longer included.
 bugfixes:
+  - celery - a worker that stops responding after a broker failure is restarted, and each connection has its own control queue.
+  - agent - ``GET /v1/tasks/{id}`` returns 503 instead of ``pending`` if Redis has no result and the history is unavailable.
+  - qdrant - restarts wait for replicas, lost members can be replaced, and the password and the CA rotate without splitting the cluster.
+  - neo4j - the HTTP API returns ``https`` URLs, an interrupted backup starts the server again, and a restore is not limited by the size of ``/run``.
+  - pgbackrest - a replaced repository host waits for the archive lock when it creates the stanza.
+  - The health checks of Swarm, agents, workers, applications, keepalived and the autoscaler retry transient errors until their deadline.
   - >-
     migration - each switch, rollback and finish takes a new inventory of both sides, tests its write fence, and compares before it deletes. Before, new
     objects were lost silently. A migration that is in progress can now report blockers, each with its remedy.
