@@ -36,8 +36,8 @@ def agents_by_host() -> dict[str, int]:
 
 
 @pytest.mark.parametrize("first", HOSTS)
-def test_the_platform_returns_from_a_cold_start_by_itself(first):
-    with clients(timeout_seconds=10) as ledger:
+def test_the_platform_returns_from_a_cold_start_by_itself(first, platform):
+    with clients(timeout_seconds=10, memory=platform.has_memory) as ledger:
         ledger.wait_for_service()
         subprocess.run(["docker", "kill", *map(LAB.container, HOSTS)], check=True, capture_output=True)
         time.sleep(1)  # responses that were on their way
