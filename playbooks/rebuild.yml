@@ -12,12 +12,12 @@
   any_errors_fatal: true
   vars: &markers
     __begun: /var/lib/sutazai-rebuild
-    __consul_restored: /var/lib/sutazai-rebuild/consul-restored
+    __rebuild_consul_marker: /var/lib/sutazai-rebuild/consul-restored
   tasks:
     - name: Check for an installed platform
       sutazai.platform.files:
         files: []
-        look_for: ["{{ __begun }}", "{{ __consul_restored }}", /etc/sutazai/pki/host.crt, /etc/consul.d/tokens.json]
+        look_for: ["{{ __begun }}", "{{ __rebuild_consul_marker }}", /etc/sutazai/pki/host.crt, /etc/consul.d/tokens.json]
       register: __rebuild_host
     - name: Fail if this host already runs a platform
       ansible.builtin.assert:
@@ -53,7 +53,7 @@
   ansible.builtin.import_playbook: parts/offsite/fetch.yml
   vars:
     <<: *markers
-    __fetch_stores: "{{ [] if __consul_restored in __rebuild_host.found_paths else ['consul'] }}"
+    __fetch_stores: "{{ [] if __rebuild_consul_marker in __rebuild_host.found_paths else ['consul'] }}"
 - name: Restore Consul
   ansible.builtin.import_playbook: parts/offsite/restore.yml
   vars: {__store: consul}
@@ -73,7 +73,7 @@
       when: inventory_hostname == ansible_play_hosts | first
     - name: Record that Consul is restored
       sutazai.platform.files:
-        files: [{path: "{{ __consul_restored }}", content: "An interrupted rebuild does not restore Consul again."}]
+        files: [{path: "{{ __rebuild_consul_marker }}", content: "An interrupted rebuild does not restore Consul again."}]
 
 - name: Reissue the agents' tokens, which preflight needs
   ansible.builtin.import_playbook: discovery.yml
