@@ -43,7 +43,21 @@ def importable(definitions: Mapping, live: Mapping) -> dict:
     parameters = [
         entry for entry in definitions.get("global_parameters") or [] if entry.get("name") not in OWN_PARAMETERS
     ]
-    return {**definitions, "global_parameters": parameters, "policies": importable_policies(definitions, live)}
+    # An export has the bindings of exclusive queues, but not those queues. An import skips queues with generated names.
+    queues = [queue for queue in definitions.get("queues") or [] if not queue["name"].startswith("amq.")]
+    names = {(queue["vhost"], queue["name"]) for queue in queues}
+    bindings = [
+        binding
+        for binding in definitions.get("bindings") or []
+        if binding["destination_type"] != "queue" or (binding["vhost"], binding["destination"]) in names
+    ]
+    return {
+        **definitions,
+        "global_parameters": parameters,
+        "policies": importable_policies(definitions, live),
+        "queues": queues,
+        "bindings": bindings,
+    }
 
 
 def importable_policies(definitions: Mapping, live: Mapping) -> list[dict]:

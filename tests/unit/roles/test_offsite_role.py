@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import importlib
+import sys
+
 import pytest
 
 from tests.unit.roles.rendering import ROLES, Role
@@ -44,3 +47,16 @@ def test_a_replaced_host_takes_over_only_replicated_stores_that_other_members_up
         __offsite_peers={"results": [{"unreachable": True}, {"found_paths": ["/var/lib/sutazai-offsite/redis.owner"]}]},
     )
     assert role.value("__offsite_new_replicas") == role.value("__offsite_inherited") == ["redis"]
+
+
+def test_the_drill_expects_only_the_definitions_that_rabbitmq_can_import(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.syspath_prepend(ROLES / "offsite/files")
+    monkeypatch.setattr(sys, "dont_write_bytecode", True)
+    queue, generated, exchange = ({"vhost": "/", "name": name} for name in ("q", "amq.gen-1", "x"))
+    bindings = [
+        {"vhost": "/", "source": source, "destination_type": "queue", "destination": name}
+        for source, name in (("x", "q"), ("amq.topic", "q"), ("x", "exclusive"), ("x", "amq.gen-1"), ("internal", "q"))
+    ]
+    export = {"queues": [queue, generated], "exchanges": [exchange], "bindings": bindings}
+    expected = importlib.import_module("sutazai_offsite.servers").restorable(export)
+    assert expected == {"queues": [queue], "exchanges": [exchange], "bindings": bindings[:2]}

@@ -98,9 +98,37 @@ def redis(request: Settings) -> str:
     return require("keys", sum(map(int, counts)), about["key_count"])
 
 
+def restorable(definitions: dict[str, Any]) -> dict[str, Any]:
+    """An export has the bindings of exclusive queues and internal exchanges, but not those queues and exchanges."""
+    queues = [queue for queue in definitions["queues"] if not queue["name"].startswith("amq.")]  # an import skips them
+    objects = {"queue": queues, "exchange": definitions["exchanges"]}
+    known = {(kind, each["vhost"], each["name"]) for kind, entries in objects.items() for each in entries}
+
+    def exists(kind: str, vhost: str, name: str) -> bool:
+        return (kind, vhost, name) in known or (kind == "exchange" and name.startswith("amq."))
+
+    bindings = [
+        each
+        for each in definitions["bindings"]
+        if exists("exchange", each["vhost"], each["source"])
+        and exists(each["destination_type"], each["vhost"], each["destination"])
+    ]
+    return {**definitions, "queues": queues, "bindings": bindings}
+
+
+def without_expiry(entry: dict[str, Any]) -> dict[str, Any]:
+    """An unused queue with a short expiry would be deleted before it is counted."""
+    return {name: 86_400_000 if name in ("x-expires", "expires") else value for name, value in entry.items()}
+
+
 def rabbitmq(request: Settings) -> str:
     path, about = backup_of(request)
     here = Path.cwd()
+    saved = json.loads(path.read_text(encoding="utf-8"), object_hook=without_expiry)
+    for kind, count in about.items():
+        require(kind, len(saved.get(kind) or []), count)
+    expected = restorable(saved)
+    path.write_text(json.dumps(saved), encoding="utf-8")
     Path("rabbitmq.conf").write_text(f"load_definitions = {path}\nlog.console = true\nlog.console.level = error\n")
     Path("plugins").write_text(f"[{','.join(request['plugins'])}].\n")
     os.environ.update(
@@ -117,7 +145,7 @@ def rabbitmq(request: Settings) -> str:
     serve(lambda: listening(5672), RABBITMQ / "rabbitmq-server")  # the listener starts after the import
     run(RABBITMQ / "rabbitmqctl", "--quiet", "export_definitions", here / "restored.json")
     restored = json.loads(Path("restored.json").read_text(encoding="utf-8"))
-    return ", ".join(require(kind, len(restored.get(kind) or []), count) for kind, count in about.items())
+    return ", ".join(require(kind, len(restored[kind]), len(expected[kind])) for kind in about)
 
 
 def chroma(request: Settings) -> str:

@@ -77,8 +77,18 @@ def test_a_policys_further_settings_are_a_difference():
 def test_the_clusters_own_name_is_not_imported():
     limits = {"name": "limits", "value": 1}
     backup = {**LIVE, "policies": [], "global_parameters": [{"name": "cluster_name", "value": "former"}, limits]}
-    assert importable(backup, LIVE) == {**LIVE, "policies": [], "global_parameters": [limits]}
+    assert importable(backup, LIVE) == {**LIVE, "policies": [], "bindings": [], "global_parameters": [limits]}
     assert importable({"users": []}, LIVE)["users"] == []
+
+
+def test_an_import_does_not_wait_for_exclusive_and_server_named_queues():
+    bindings = [
+        {"vhost": "/", "source": "x", "destination_type": kind, "destination": name}
+        for kind, name in (("queue", "q"), ("exchange", "y"), ("queue", "exclusive.pidbox"), ("queue", "amq.gen-1"))
+    ]
+    queues = [*LIVE["queues"], {"vhost": "/", "name": "amq.gen-1"}]
+    wanted = importable({**LIVE, "queues": queues, "bindings": bindings}, LIVE)
+    assert (wanted["queues"], wanted["bindings"]) == (LIVE["queues"], bindings[:2])
 
 
 def policy(name, apply_to, **definition):
