@@ -64,12 +64,14 @@
   gather_facts: false
   any_errors_fatal: true
   vars: *markers
-  vars_files: [parts/offsite/vars/pgbackrest.yml]
   tasks:
-    - name: Remove the lost hosts' nodes and Patroni's keys
+    - name: Remove the lost hosts' nodes and locks
       ansible.builtin.include_role:
         name: sutazai.platform.offsite
         tasks_from: forget_hosts
+      vars:
+        __member: "{{ hostvars[groups['postgresql'] | default([]) | first | default(inventory_hostname)] }}"
+        offsite_postgresql_stanza: "{{ __member.patroni_scope | default(__member.platform_postgresql_scope) | default('postgresql') }}"
       when: inventory_hostname == ansible_play_hosts | first
     - name: Record that Consul is restored
       sutazai.platform.files:

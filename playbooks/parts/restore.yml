@@ -11,7 +11,7 @@
   tasks:
     - name: Pass restore_from and restore_replace_data to the role
       ansible.builtin.set_fact: # noqa: var-naming[no-jinja] the names follow from the role's
-        "{{ __restore_only }}_restore_from": "{{ restore_from | default('') }}"
+        "{{ __restore_only }}_restore_from": "{{ __restore_time | default(restore_from | default('')) }}"
         "{{ __restore_only }}_restore_replace_data": "{{ restore_replace_data | default(false) }}"
     - name: Restore the component from a backup
       ansible.builtin.include_role:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import os
 import shutil
@@ -9,10 +10,16 @@ import subprocess
 import sys
 import tempfile
 import urllib.request
+from base64 import b64decode, b64encode
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
+
+from cryptography.hazmat.primitives.ciphers import Cipher
+from cryptography.hazmat.primitives.ciphers.algorithms import AES
+from cryptography.hazmat.primitives.ciphers.modes import CTR
+from cryptography.hazmat.primitives.poly1305 import Poly1305
 
 from lab import seaweedfs
 from tests.integration import consul_server
@@ -53,8 +60,26 @@ class Bucket:
     def flip(self, path: str) -> None:
         content = bytearray(self.read(path))
         content[20] ^= 1
+        self.change("PUT", path, bytes(content))
+
+    def change(self, method: str, path: str, content: bytes | None = None) -> None:
         headers = {"Content-Type": "application/octet-stream"}
-        urllib.request.urlopen(urllib.request.Request(f"{self.filer}/{path}", content, headers, method="PUT")).close()
+        urllib.request.urlopen(urllib.request.Request(f"{self.filer}/{path}", content, headers, method=method)).close()
+
+    def hasten(self, repository: str, password: str) -> None:
+        """Lowers the key's scrypt cost, which takes half a second in each restic command. See restic's design document."""
+        (path,) = self.objects(f"{repository}/keys")
+        key = json.loads(self.read(path))
+        salt, sealed = b64decode(key["salt"]), b64decode(key["data"])
+        nonce, data, cheap = sealed[:16], sealed[16:-16], {"N": 2, "r": 1, "p": 1}
+        for cost in (key, cheap):  # decrypts, and then encrypts
+            secret = hashlib.scrypt(password.encode(), salt=salt, n=cost["N"], r=cost["r"], p=cost["p"], maxmem=2**28)
+            data = Cipher(AES(secret[:32]), CTR(nonce)).encryptor().update(data)
+        mask = Cipher(AES(secret[32:48]), CTR(nonce)).encryptor().update(bytes(16))
+        sealed = nonce + data + Poly1305.generate_tag(secret[48:] + mask, data)
+        content = json.dumps({**key, **cheap, "data": b64encode(sealed).decode()}).encode()
+        self.change("PUT", f"{repository}/keys/{hashlib.sha256(content).hexdigest()}", content)
+        self.change("DELETE", path)
 
 
 @contextmanager
@@ -75,6 +100,7 @@ def bucket_server() -> Iterator[Bucket]:
 class Host:
     def __init__(self, bucket: Bucket, store: str, prefix: str, backups: Path | None = None, **more: object) -> None:
         self.store, self.root = store, Path(tempfile.mkdtemp(dir=bucket.directory))
+        self.bucket, self.prefix = bucket, prefix
         self.root.chmod(0o755)
         self.backups = backups or self.root / "backups"
         for path in (self.backups, self.root / "drill"):
@@ -107,6 +133,10 @@ class Host:
         )
         assert done.returncode == fails and done.stdout, done.stdout + done.stderr
         return dict(json.loads(done.stdout)[self.store])
+
+    def create_repository(self) -> None:
+        assert self.run("claim") == {"claim": "created"}
+        self.bucket.hasten(f"{self.prefix}/{self.store}/{self.settings['host']}", self.settings["password"])
 
     def metrics(self) -> str:
         return (self.root / "offsite.prom").read_text()

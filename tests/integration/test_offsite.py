@@ -54,7 +54,7 @@ def redis_backup(host: Host, socket: Path, key: str) -> str:
 
 def test_redis_is_uploaded_and_drilled_and_a_flipped_byte_names_its_backup(bucket: Bucket, redis_socket: Path) -> None:
     host = Host(bucket, "redis", "flipped")
-    assert host.run("claim") == {"claim": "created"}
+    host.create_repository()
     first = redis_backup(host, redis_socket, "a-secret-key")
     assert host.run("upload")["backup"] == first
     packs = bucket.objects("flipped/redis/node-1/data")
@@ -74,7 +74,7 @@ def test_redis_is_uploaded_and_drilled_and_a_flipped_byte_names_its_backup(bucke
 
 def test_a_new_host_cannot_replace_the_backups_before_it_takes_over(bucket: Bucket, redis_socket: Path) -> None:
     old = Host(bucket, "redis", "held")
-    old.run("claim")
+    old.create_repository()
     good = redis_backup(old, redis_socket, "a")
     old.run("upload")
     new, before = Host(bucket, "redis", "held"), bucket.objects("held")
@@ -87,6 +87,37 @@ def test_a_new_host_cannot_replace_the_backups_before_it_takes_over(bucket: Buck
     assert (new.backups / good).read_bytes() == (old.backups / good).read_bytes()
     assert new.run("--take-over=redis", "claim") == {"claim": "taken_over"}
     assert new.run("upload")["changed"]
+
+
+def described_file(host: Host, name: str) -> str:
+    (host.backups / name).write_text(name)
+    (host.backups / f"{name}.about").write_text("{}")
+    return name
+
+
+def test_uploads_continue_after_a_prune_was_killed(bucket: Bucket) -> None:
+    host = Host(bucket, "redis", "locked")
+    host.create_repository()
+    variables = {"AWS_ACCESS_KEY_ID": KEY_ID, "AWS_SECRET_ACCESS_KEY": SECRET_KEY, "PATH": os.environ["PATH"]}
+    options = ["--no-cache", f"--cacert={bucket.directory}/ca.crt", f"--repo=s3:{bucket.url}/locked/redis/node-1"]
+    # Like prune, this command takes the exclusive lock. It then waits for a writer to the pipe.
+    os.mkfifo(host.root / "pipe")
+    command = ["restic", *options, "key", "passwd", f"--new-password-file={host.root}/pipe"]
+    with subprocess.Popen(command, env={**variables, "RESTIC_PASSWORD": host.settings["password"]}) as holder:
+        try:
+            eventually(lambda: any("/locks/" in path for path in bucket.objects("locked")))
+        finally:
+            holder.kill()
+    backup = described_file(host, "redis-20261124T220000Z.rdb")
+    assert host.run("upload")["backup"] == backup
+
+
+def test_each_neo4j_host_downloads_the_newest_backup_of_the_pair(bucket: Bucket) -> None:
+    other = Host(bucket, "neo4j", "pair", inventory_hostname="node-2")
+    other.create_repository()
+    backup = described_file(other, "neo4j-20261124T220000Z.tar")
+    other.run("upload")
+    assert Host(bucket, "neo4j", "pair").run("fetch")["backup"] == backup
 
 
 def test_a_server_with_an_unknown_ca_gets_nothing(bucket: Bucket) -> None:
@@ -102,7 +133,7 @@ def test_a_consul_snapshot_is_restored_into_a_temporary_server(bucket: Bucket, t
         request = urllib.request.Request(f"{url}/v1/kv/a", b"1", {"X-Consul-Token": token}, method="PUT")
         eventually(lambda: urllib.request.urlopen(request, timeout=30).read() == b"true")
         take_backup("consul", host.backups, consul_server.BINARY, url, tmp_path / "token")
-    host.run("claim")
+    host.create_repository()
     host.run("upload")
     assert host.run("drill")["checked"] == "1 keys"
 
@@ -118,7 +149,7 @@ def test_postgresql_is_recovered_with_its_wal_on_a_new_host(bucket: Bucket) -> N
         segment = hosts.archived()
         settings = {"offsite_postgresql_stanza": STANZA, "offsite_postgresql_passphrase": "passphrase"}
         host = Host(bucket, "postgresql", "postgresql", repository.directory / "repository", **settings)
-        host.run("claim")
+        host.create_repository()
         assert host.run("upload")["changed"]
         assert host.run("drill")["checked"].endswith(f"WAL up to {segment}")
 
@@ -157,6 +188,7 @@ def test_the_controller_is_restored_with_the_vault_password_alone(bucket: Bucket
     (inventory / "hosts.yml").write_text(yaml.safe_dump({"all": {"hosts": {"a": local}, "vars": variables}}))
     uploaded = play("parts/offsite/controller", f"-i{inventory}")
     assert uploaded.returncode == 0, uploaded.stdout + uploaded.stderr
+    bucket.hasten("controller/controller", VAULT_PASSWORD)
     drilled = play("restore_drill", f"-i{inventory}")
     assert drilled.returncode == 0 and "RPO 0 s" in drilled.stdout, drilled.stdout + drilled.stderr
 

@@ -113,3 +113,18 @@ def logged_secrets(node):
 def test_requests_and_commands_with_secrets_have_no_log():
     names = [name for name in ansible_files() if name.startswith(("roles/", "playbooks/"))]
     assert [(name, task) for name in names for task in logged_secrets(load_yaml(CHECKOUT / name))] == []
+
+
+def values_of(node, key):
+    if isinstance(node, list):
+        return [value for each in node for value in values_of(each, key)]
+    if not isinstance(node, dict):
+        return []
+    return ([node[key]] if key in node else []) + values_of(list(node.values()), key)
+
+
+def test_no_registered_variable_has_the_name_of_a_play_or_task_variable():
+    """A registered variable overrides the other one in all later plays of the run."""
+    files = [load_yaml(CHECKOUT / name) for name in ansible_files() if name.startswith(("roles/", "playbooks/"))]
+    registered = {name for name in values_of(files, "register") if isinstance(name, str)}
+    assert registered & {name for names in values_of(files, "vars") for name in names} == set()

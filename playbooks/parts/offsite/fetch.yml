@@ -15,7 +15,9 @@
     __results: >-
       {{ ansible_play_hosts | map('extract', hostvars) | map(attribute='__offsite_fetch', default={}) | map(attribute='stdout', default='{}')
          | map('from_json') | list }}
-    __backups: "{{ __results | map(attribute=item, default={}) | select | list }}"
+    # Each Chroma host has its own shard, and each pgBackRest repository is replaced, so those hosts need a download of their own.
+    __backups: >-
+      {{ ([__offsite_fetch.stdout | from_json] if item in ['chroma', 'postgresql'] else __results) | map(attribute=item, default={}) | select | list }}
   tasks:
     - name: Install restic on the hosts of the stores
       ansible.builtin.include_role:
@@ -32,10 +34,9 @@
         offsite_fetch_until: "{{ restore_from | default('') }}"
         offsite_fetch_skip: "{{ restore_skip | default('') }}"
 
-    # Each Chroma host has its own shard, so it needs its own backup.
     - name: Fail if the bucket has no backup of a store
       ansible.builtin.assert:
-        that: (__offsite_fetch.stdout | from_json)[item] | length > 0 if item in ['chroma', 'postgresql'] else __backups | length > 0
+        that: __backups | length > 0
         fail_msg: >-
           The bucket has no backup of {{ item }} for {{ inventory_hostname }}. The hosts must have the same names as the hosts that took the
           backups. To continue without this store, add -e restore_skip={{ item }}.
@@ -47,13 +48,13 @@
         __fetch_times: "{{ __fetch_times | default({}) | combine({item: __backups | map(attribute='time') | max}) }}"
       loop: "{{ __here }}"
 
-    # The role redis rejects backups without keys, and the loss of no keys needs no restore.
+    # The role redis rejects backups without keys, which must not stop the restore of the other stores.
     - name: Group the hosts by the stores to restore
       ansible.builtin.group_by:
         key: "offsite_fetched_{{ item }}"
       changed_when: false # a group in memory
       loop: "{{ __here }}"
-      when: item != 'redis' or __backups | map(attribute='about.key_count') | sum > 0
+      when: item != 'redis' or restore_component == 'redis' or __backups | map(attribute='about.key_count') | sum > 0
 
     - name: Print the time up to which each store is restored
       ansible.builtin.debug:

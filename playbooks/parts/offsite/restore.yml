@@ -4,5 +4,5 @@
   ansible.builtin.import_playbook: ../restore.yml
   vars:
     __restore_only: "{{ __store | default('') if 'offsite_fetched_' ~ __store | default('') in groups else '' }}"
-    restore_from: "{{ __fetch_times[__store] }}"
+    __restore_time: "{{ __fetch_times[__store] }}" # not restore_from, which -e would override
     restore_replace_data: true

@@ -7,11 +7,18 @@
   any_errors_fatal: true
   vars:
     __stores: [rabbitmq, redis, postgresql, chroma, neo4j]
+    __group: "{{ 'backup' if restore_component | default('') == 'postgresql' else restore_component | default('') }}"
     __checks:
       - holds: "{{ platform_backup_bucket | default('') | length > 0 }}"
         otherwise: platform_backup_bucket is not set. Use the inventory that the playbook restore_inventory has downloaded.
       - holds: "{{ restore_component | default('') in __stores + ['all'] }}"
         otherwise: restore_component is '{{ restore_component | default('') }}'. Set it to all or to one of {{ __stores | join(', ') }}.
+      - holds: "{{ restore_component | default('') not in __stores or groups[__group] | default([]) | intersect(ansible_play_hosts) | length > 0 }}"
+        otherwise: No selected host is in the group {{ __group }}. Correct restore_component or --limit.
+      - holds: >-
+          {{ restore_component | default('') != 'all' or 'postgresql' in (restore_skip | default('')).split(',')
+             or groups['postgresql'] | default([]) | length == 0 or groups['backup'] | default([]) | length > 0 }}
+        otherwise: The group backup has no hosts, so PostgreSQL has no backups. To continue without its data, add -e restore_skip=postgresql.
       - holds: "{{ restore_replace_data | default(false) | bool }}"
         otherwise: This playbook replaces the stores' data with the backups in the bucket. To confirm, add -e restore_replace_data=true.
       - holds: "{{ restore_from | default('') | string is match('([0-9]{8}T[0-9]{6}Z)?$') }}"

@@ -188,8 +188,8 @@ argument_specs:
     short_description: Remove the lost hosts from a restored Consul
     description:
       - >-
-        Removes all nodes and Patroni's keys after a snapshot was restored on new hosts. The running agents register again. Run it on one
-        server.
+        Removes all nodes, Patroni's keys and Neo4j's lock after a snapshot was restored on new hosts. The running agents register again.
+        Run it on one server.
     options:
       offsite_postgresql_stanza: *offsite_postgresql_stanza
       offsite_consul_token:

@@ -28,6 +28,20 @@
         method: DELETE
       changed_when: true
 
+    # A new pair of empty hosts would wait for the lost primary.
+    - name: List the keys of Neo4j's pairs
+      ansible.builtin.uri:
+        url: "{{ __offsite_consul_url }}/v1/kv/neo4j/?keys=true"
+        status_code: [200, 404]
+      register: __offsite_neo4j_keys
+
+    - name: Delete the locks of the Neo4j primaries
+      ansible.builtin.uri:
+        url: "{{ __offsite_consul_url }}/v1/kv/{{ item }}"
+        method: DELETE
+      loop: "{{ __offsite_neo4j_keys.json | default([]) | select('match', 'neo4j/[^/]+/lock$') | list }}"
+      changed_when: true
+
     # The leader registers the members once a minute.
     - name: Wait until the Consul servers are registered again
       ansible.builtin.uri:

@@ -7,6 +7,13 @@
       credentials.
     quiet: true
 
+# The tasks that read the file hide their errors.
+- name: Validate the bucket's CA certificate
+  ansible.builtin.assert:
+    that: offsite_ca_file | length == 0 or offsite_ca_file | expanduser is file
+    fail_msg: offsite_ca_file is {{ offsite_ca_file }}, but the controller has no such file. Set it to the CA certificate of the S3 server.
+    quiet: true
+
 - name: Validate the retention in the bucket
   ansible.builtin.assert:
     that: offsite_keep_daily | int >= 1 and offsite_keep_hourly | int >= 0

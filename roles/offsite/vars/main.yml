@@ -27,7 +27,7 @@ __offsite_known:
     passphrase: "{{ offsite_postgresql_passphrase }}"
     hosts: "{{ offsite_postgresql_repository_hosts }}"
   chroma: {directory: /var/backups/chroma, suffix: gz, program: /usr/local/bin/chroma, library: /usr/local/lib/sutazai/chroma-backup}
-  neo4j: {directory: /var/backups/neo4j, suffix: tar, library: /usr/local/lib/sutazai/neo4j}
+  neo4j: {directory: /var/backups/neo4j, suffix: tar, library: /usr/local/lib/sutazai/neo4j, hosts: "{{ __offsite_members.neo4j }}"}
 __offsite_here: "{{ __offsite_members | dict2items | selectattr('value', 'contains', inventory_hostname) | map(attribute='key') | list }}"
 __offsite_selected: "{{ __offsite_here | select('in', offsite_stores) | list }}"
 # The drill needs PostgreSQL's server on a repository host that is not a member.
@@ -47,7 +47,7 @@ __offsite_connection:
   access_key_id: "{{ offsite_access_key_id | string }}"
   secret_key: "{{ offsite_secret_key | string }}"
   region: "{{ offsite_region }}"
-  ca_certificate: "{{ lookup('ansible.builtin.file', offsite_ca_file | expanduser) if offsite_ca_file else '' }}"
+  ca_certificate: "{{ lookup('ansible.builtin.file', offsite_ca_file | expanduser | realpath) if offsite_ca_file else '' }}"
   keep_hourly: "{{ offsite_keep_hourly | int }}"
   keep_daily: "{{ offsite_keep_daily | int }}"
 __offsite_host_settings:

@@ -10,7 +10,7 @@ import time
 from pathlib import Path
 from typing import Any
 
-from .restic import Problem, Repository, Settings
+from .restic import Problem, Repository, Settings, owns
 from .stores import stamp
 
 #: The marker is part of the state directory, so a restored directory may upload again and a new one may not.
@@ -104,14 +104,15 @@ def drill(settings: Settings) -> dict[str, Any]:
 
 
 def fetch(settings: Settings, target: Path, only_state: bool) -> dict[str, Any]:
-    if only_state and (target / MARKER).exists():
+    repository = Repository(settings, "controller")
+    if only_state and (target / MARKER).exists() and owns(target / MARKER, repository.identity()):
         return {"changed": False}
     if target.exists() and any(target.iterdir()):
         raise Problem(f"Nothing was restored, because {target} is not empty. Move the directory out of the way.")
     target.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=target.parent) as scratch:
         files = Path(scratch, "files")
-        backup, _time = download(Repository(settings, "controller"), files)
+        backup, _time = download(repository, files)
         source = files / "state" if only_state else files
         for path in (source, *source.rglob("*")) if os.geteuid() == 0 else ():
             os.lchown(path, 0, 0)

@@ -7,6 +7,7 @@ import os
 import re
 import subprocess
 import tempfile
+import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
@@ -17,6 +18,7 @@ Settings = Mapping[str, Any]
 #: For commands that transfer no backup. Since 0.17, restic retries an unreachable server for 15 minutes.
 QUERY_SECONDS = 120
 NO_REPOSITORY = re.compile(r"specified (key|bucket) does not exist|repository does not exist")
+BAD_CERTIFICATE = "x509: "  # restic retries this error too
 INCOMPLETE = 3  # restic's exit status if it saved a snapshot without some of the files
 
 
@@ -69,22 +71,38 @@ class Repository:
             options = [f"--cache-dir={self.cache}" if self.cache else "--no-cache"]
             options += [f"--cacert={ca_file.name}"] if self.settings["ca_certificate"] else []
             try:
-                return subprocess.run(
+                process = subprocess.Popen(
                     ["restic", *options, *arguments],
                     env=environment,
                     cwd=cwd,
                     stdin=subprocess.DEVNULL,
-                    capture_output=True,
+                    stdout=subprocess.PIPE,
+                    stderr=subprocess.PIPE,
                     text=True,
                     errors="replace",
-                    timeout=seconds,
-                    check=False,
                 )
             except FileNotFoundError as error:
                 raise Problem(f"{error.filename} is missing. Is the package restic installed?") from None
-            except subprocess.TimeoutExpired as error:
-                reason = last_lines((error.stderr or b"").decode(errors="replace"), 1)
-                raise Problem(f"restic {arguments[0]} timed out after {seconds} s for {self.url}: {reason}") from None
+            with process:
+                try:
+                    return self.wait(process, arguments[0], seconds)
+                finally:
+                    process.kill()
+
+    def wait(
+        self, process: subprocess.Popen[str], command: str, seconds: float | None
+    ) -> subprocess.CompletedProcess[str]:
+        began = time.monotonic()
+        while True:
+            try:
+                output, errors = process.communicate(timeout=1)
+                return subprocess.CompletedProcess(process.args, process.returncode, output, errors)
+            except subprocess.TimeoutExpired as running:
+                reason = last_lines((running.stderr or b"").decode(errors="replace"), 1)
+            if seconds and BAD_CERTIFICATE in reason:
+                raise Problem(f"restic {command} failed for {self.url}: {reason}. Check offsite_ca_file.")
+            if seconds and time.monotonic() - began > seconds:
+                raise Problem(f"restic {command} timed out after {seconds} s for {self.url}: {reason}")
 
     def failure(self, command: str, done: subprocess.CompletedProcess[str]) -> Problem:
         return Problem(f"restic {command} failed for {self.url}: {last_lines(done.stderr or done.stdout)}")
@@ -128,7 +146,11 @@ class Repository:
 
     def save(self, directory: Path, names: Sequence[str], tags: Mapping[str, object], *options: str) -> None:
         tagged = [f"--tag={name}={value}" for name, value in tags.items()]
-        done = self.call("backup", "--json", "--quiet", "--host=sutazai", *tagged, *options, *names, cwd=directory)
+        arguments = ("backup", "--json", "--quiet", "--host=sutazai", *tagged, *options, *names)
+        done = self.call(*arguments, cwd=directory)
+        if done.returncode and "already locked" in done.stderr:  # restic also obeys the lock of a prune that was killed
+            self.run("unlock")
+            done = self.call(*arguments, cwd=directory)
         if done.returncode == INCOMPLETE:
             self.run("forget", *re.findall(r'"snapshot_id":"(\w+)"', done.stdout))
         if done.returncode:

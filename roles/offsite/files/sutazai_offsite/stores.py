@@ -191,5 +191,13 @@ class PostgreSQL(Store):
         return {"replaced": replaced}
 
 
+class Neo4j(Store):
+    def find(self, until: str, skipped: list[str]) -> tuple[Repository, Snapshot] | None:
+        """Either host may be the primary, which restores from its own disk. So each host takes the newest backup of all."""
+        repositories = [self.repository(host) for host in self.options["hosts"] if f"{self.name}/{host}" not in skipped]
+        found = [(each, snapshot) for each in repositories if (snapshot := self.select(each, until))]
+        return max(found, key=lambda pair: pair[1].data_time, default=None)
+
+
 def stores(settings: Settings) -> list[Store]:
-    return [(PostgreSQL if name == "postgresql" else Store)(settings, name) for name in settings["stores"]]
+    return [{"postgresql": PostgreSQL, "neo4j": Neo4j}.get(name, Store)(settings, name) for name in settings["stores"]]
