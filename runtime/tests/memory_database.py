@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import contextlib
+import shutil
+import subprocess
 from collections.abc import Iterator
 from typing import Any
 
@@ -15,6 +17,7 @@ from tests.integration import postgresql_server
 from tests.integration.ports import free_ports
 
 NAME = "sutazai_memory"
+PGBOUNCER = shutil.which("pgbouncer") or shutil.which("/usr/sbin/pgbouncer")
 
 
 class MemoryServer:
@@ -41,6 +44,23 @@ class MemoryServer:
             self.sql("CREATE EXTENSION vector")
         with contextlib.closing(Database(self.settings())) as database:
             database.write(schema.create)
+
+    @contextlib.contextmanager
+    def pooled(self) -> Iterator[MemorySettings]:
+        """Settings that connect through PgBouncer."""
+        (port,), server = free_ports(1), self.server
+        configuration = server.directory / "pgbouncer.ini"
+        configuration.write_text(
+            f"[databases]\n{NAME} = host=127.0.0.1 port={server.port} user={NAME}\n[pgbouncer]\nlisten_addr = 127.0.0.1\n"
+            f"listen_port = {port}\nunix_socket_dir =\nauth_type = any\npool_mode = transaction\nserver_round_robin = 1\n"
+        )
+        command = [str(PGBOUNCER), "--quiet", str(configuration)]
+        process = subprocess.Popen(command, user=server.account.pw_uid, cwd=server.directory)
+        try:
+            yield self.settings(nodes=[f"127.0.0.1:{port}"])
+        finally:
+            process.kill()
+            process.wait()
 
 
 @pytest.fixture(scope="session")

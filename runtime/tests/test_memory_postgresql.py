@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import math
+import os
 import random
-import shutil
-import subprocess
 import uuid
 from concurrent.futures import ThreadPoolExecutor
 
 import psycopg
 import pytest
-from memory_database import NAME, MemoryServer, need_pgvector
+from memory_database import PGBOUNCER, MemoryServer, need_pgvector
 from servers_here import wait_for
 from test_agent_http import ask
 
@@ -27,7 +27,6 @@ from sutazai_runtime.schemas.erasure import CannotErase, Scope
 from sutazai_runtime.schemas.task import LARGEST_TENANT
 from tests.integration import postgresql_server
 from tests.integration.chroma_servers import distance
-from tests.integration.ports import free_ports
 
 
 def vectors(count: int, dimensions: int = 16) -> dict[str, list[float]]:
@@ -143,24 +142,13 @@ def test_passages_stay_usable_when_pgvector_appears(memory_server, capsys):
 
 
 @pytest.fixture
-def pooled(memory_server, tmp_path):
-    """Settings that connect through PgBouncer."""
+def pooled(memory_server):
     need_pgvector()
-    if not (program := shutil.which("pgbouncer") or shutil.which("/usr/sbin/pgbouncer")):
+    if not PGBOUNCER:
         pytest.skip("no PgBouncer: install Debian's pgbouncer")
     memory_server.reset(pgvector=True)
-    (port,), server = free_ports(1), memory_server.server
-    configuration = server.directory / "pgbouncer.ini"
-    configuration.write_text(
-        f"[databases]\n{NAME} = host=127.0.0.1 port={server.port} user={NAME}\n[pgbouncer]\nlisten_addr = 127.0.0.1\n"
-        f"listen_port = {port}\nunix_socket_dir =\nauth_type = any\npool_mode = transaction\nserver_round_robin = 1\n"
-    )
-    process = subprocess.Popen([program, "--quiet", configuration], user=server.account.pw_uid, cwd=server.directory)
-    try:
-        yield memory_server.settings(nodes=[f"127.0.0.1:{port}"])
-    finally:
-        process.kill()
-        process.wait()
+    with memory_server.pooled() as settings:
+        yield settings
 
 
 def test_only_a_large_memory_gets_and_uses_an_index(memory_server, pooled):
@@ -238,3 +226,32 @@ def test_a_failover_loses_no_acknowledged_passage(memory_server):
 def test_other_users_cannot_read_the_memory(empty_memory):
     with pytest.raises(psycopg.errors.InsufficientPrivilege):
         empty_memory.sql("SET ROLE pg_monitor; SELECT FROM passages")
+
+
+def test_the_planner_keeps_no_sample_of_an_erased_text(empty_memory):
+    memory = memory_of(empty_memory.settings())
+    store(memory, "agent", vectors(5))
+    empty_memory.sql("ANALYZE passages")
+    memory.forget(1, "agent")
+    sampled = empty_memory.sql("SELECT attname FROM pg_stats WHERE tablename = 'passages'")
+    assert ("memory_id",) in sampled and ("text",) not in sampled
+
+
+@pytest.mark.parametrize(("condition", "status"), [("disk_full", 1), ("admin_shutdown", os.EX_TEMPFAIL)])
+def test_the_timer_ignores_an_outage_but_not_a_build_that_lacks_space(memory_server, monkeypatch, condition, status):
+    need_pgvector()
+    memory_server.reset(pgvector=True)
+    settings = memory_server.settings()
+    store(memory_of(settings), "agent", vectors(5))
+    monkeypatch.setattr(admin.MemorySettings, "load", lambda **_more: settings)
+    monkeypatch.setattr(indexes, "maintain", functools.partial(indexes.maintain, index_from=5))
+    memory_server.sql(
+        f"CREATE FUNCTION fail() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN RAISE {condition}; END'; "
+        "CREATE EVENT TRIGGER fail ON ddl_command_start WHEN TAG IN ('CREATE INDEX') EXECUTE FUNCTION fail()"
+    )
+    try:
+        with pytest.raises(SystemExit) as exited:
+            admin.main(["maintain"])
+    finally:
+        memory_server.sql("DROP FUNCTION fail CASCADE")
+    assert exited.value.code == status

@@ -10,6 +10,7 @@ import sys
 from collections.abc import Sequence
 
 import psycopg
+from psycopg import errors
 from pydantic import ValidationError
 
 from sutazai_runtime.clients.memory.database import Database, is_temporary
@@ -49,6 +50,13 @@ def run(command: str, settings: MemorySettings, database: Database) -> None:
                 report(change)
 
 
+def is_outage(error: Exception) -> bool:
+    """The timer ignores an outage. An index build that lacks disk space or memory would fail again in each run."""
+    if isinstance(error, (errors.DiskFull, errors.OutOfMemory, errors.ConfigurationLimitExceeded)):
+        return False
+    return isinstance(error, Unavailable) or (isinstance(error, psycopg.Error) and is_temporary(error))
+
+
 def main(arguments: Sequence[str] | None = None) -> None:
     parser = argparse.ArgumentParser(description="Manage the agents' memory in PostgreSQL.")
     parser.add_argument("command", choices=COMMANDS, help="; ".join(map(": ".join, COMMANDS.items())))
@@ -59,8 +67,7 @@ def main(arguments: Sequence[str] | None = None) -> None:
             run(command, settings, database)
     except (CannotStart, ValidationError, Refused, Unavailable, psycopg.Error) as error:
         print(f"The command {command} failed: {error}", file=sys.stderr)
-        temporary = isinstance(error, Unavailable) or (isinstance(error, psycopg.Error) and is_temporary(error))
-        sys.exit(os.EX_TEMPFAIL if temporary else 1)
+        sys.exit(os.EX_TEMPFAIL if is_outage(error) else 1)
 
 
 if __name__ == "__main__":

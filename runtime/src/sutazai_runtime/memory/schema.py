@@ -8,6 +8,7 @@ from sutazai_runtime.clients.memory.postgresql import uses_pgvector
 SCHEMA_LOCK = 2
 # IDs and texts are UTF-8 in bytea, because passages of version 0.1.0 can contain NUL.
 # A vector is in `packed` or, with pgvector, in `embedding`. A memory from Chroma may name no model.
+# The planner's statistics would keep samples of the texts after an erasure.
 TABLES = """
 CREATE TABLE memories (
     id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
@@ -26,7 +27,7 @@ CREATE TABLE passages (
     packed bytea,
     PRIMARY KEY (memory_id, id)
 );
-ALTER TABLE passages ALTER packed SET STORAGE MAIN;
+ALTER TABLE passages ALTER packed SET STORAGE MAIN, ALTER text SET STATISTICS 0;
 CREATE INDEX passages_packed ON passages (memory_id) WHERE packed IS NOT NULL;
 CREATE TABLE moved (tenant_id int, agent_id text, PRIMARY KEY (tenant_id, agent_id));
 """
