@@ -10,8 +10,8 @@ short_description: Restore collections from a backup into the local Chroma serve
 version_added: 0.1.0
 author: SutazAI platform team (@sutazai)
 description:
-  - Loads a backup from the C(chroma) role into the running server. During the restore, searches return only the records
-    that are already loaded.
+  - Loads a backup from the C(chroma) role into the running server. The workers treat the shard as unavailable until the
+    restore is complete.
   - Fails if the server has collections, unless O(replace_data) is true. Also set O(replace_data) to repeat an
     interrupted restore.
 options:
@@ -55,6 +55,7 @@ record_count:
 """
 
 import gzip
+import zlib
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -63,7 +64,8 @@ from ansible_collections.sutazai.platform.plugins.module_utils.chroma import con
 
 def run(module: AnsibleModule) -> dict[str, Any]:
     server, path = contents.Server(module.params["port"]), module.params["path"]
-    there = [collection["name"] for collection in server.collections()]
+    marker = contents.AWAITING_RESTORE
+    there = [collection["name"] for collection in server.collections() if collection["name"] != marker]
     if there and not module.params["replace_data"]:
         raise contents.Problem(
             f"Nothing was changed, because Chroma already has {len(there)} collections "
@@ -73,9 +75,15 @@ def run(module: AnsibleModule) -> dict[str, Any]:
     found = {"collection_count": 0, "record_count": 0}
     if path and not module.check_mode:
         with gzip.open(path, "rt", encoding="utf-8") as lines:
+            # A damaged file fails its checksum here, before any change.
+            while lines.read(2**20):
+                pass
+            lines.seek(0)
+            server.ask("POST", "/collections", {"name": marker, "get_or_create": True})
             for name in there:
                 server.ask("DELETE", f"/collections/{name}")
             found = contents.load(server, lines)
+        server.ask("DELETE", f"/collections/{marker}")
     return {"changed": bool(path), "removed": there if path else [], **found}
 
 
@@ -90,7 +98,7 @@ def main() -> None:
     )
     try:
         result = run(module)
-    except (contents.Problem, OSError, ValueError, EOFError) as problem:
+    except (contents.Problem, OSError, ValueError, EOFError, zlib.error) as problem:
         module.fail_json(msg=str(problem))
     module.exit_json(**result)
 

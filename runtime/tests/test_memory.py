@@ -18,13 +18,16 @@ from sutazai_runtime.agent.service import LocalService
 from sutazai_runtime.agent.settings import AgentSettings
 from sutazai_runtime.agent.tasks_pb2 import SubmitRequest
 from sutazai_runtime.agent.tasks_pb2_grpc import TasksStub
+from sutazai_runtime.clients.erasure.memory import erase_memory
 from sutazai_runtime.clients.inference import EchoBackend
+from sutazai_runtime.clients.memory.chroma import AWAITING_RESTORE
 from sutazai_runtime.clients.memory.passages import CONFIGURATION, Memory, collection_name, memory_of
 from sutazai_runtime.clients.memory.shards import shards_of
 from sutazai_runtime.core.errors import Refused, Unavailable
 from sutazai_runtime.core.partitioning import ModuloRouter
 from sutazai_runtime.core.settings import CannotStart, MemorySettings
 from sutazai_runtime.memory import rebalance as moving
+from sutazai_runtime.schemas.erasure import Scope
 from sutazai_runtime.schemas.memory import RecallRequest, SearchRequest, StoreRequest
 from sutazai_runtime.schemas.task import TaskRequest
 from sutazai_runtime.worker.tasks import request_of
@@ -222,6 +225,40 @@ def test_a_shard_that_is_restarted_is_waited_for_and_one_that_stays_away_may_hav
     )
     with pytest.raises(Unavailable):
         nearest(impatient, here, "one")
+
+
+def test_a_shard_that_is_waiting_for_a_restore_is_no_empty_memory(servers):
+    where = memory(servers)
+    homes = {where._shards.home(collection_name(1, f"a{n}")).name: f"a{n}" for n in range(99)}
+    lost, other = homes["memory-1"], homes["memory-2"]
+    for agent in (lost, other):
+        store(where, agent, "one")
+    servers[0].collections.clear()
+    servers[0].do("POST", "", {"name": AWAITING_RESTORE})
+    for request in (
+        lambda: nearest(where, lost, "one"),
+        lambda: store(where, lost, "two"),
+        lambda: where.forget(1, lost),
+        lambda: erase_memory(where._shards, Scope(tenant_id=1), None),
+        lambda: moved(servers),
+    ):
+        with pytest.raises(Unavailable, match="memory-1 is waiting for a restore"):
+            request()
+    store(where, other, "two")
+    assert [nearest(where, other, text) for text in ("one", "two")] == ["one", "two"]
+    servers[0].do("DELETE", f"/{AWAITING_RESTORE}", None)
+    assert not servers[0].collections and nearest(where, lost, "one") == ""
+
+
+def test_forgetting_changes_nothing_while_another_shard_is_down(servers):
+    where = memory(servers)
+    store(where, "a", "one")
+    (holder,) = holders(servers, collection_name(1, "a"))
+    servers[holder - 1].status = 503
+    with pytest.raises(Unavailable):
+        where.forget(1, "a")
+    store(where, "a", "two")
+    assert nearest(where, "a", "one") == "one"
 
 
 def moved(servers, *leaving, **more) -> list[moving.Moved]:

@@ -9,7 +9,9 @@ chroma_client_groups: [agents]
 chroma_answer_seconds: 60
 chroma_request_maximum_bytes: 41943040
 chroma_memory_max_percent: "{{ 'chroma' | sutazai.platform.memory_percent }}"
+chroma_cached_indexes: 0
 chroma_data_directory: /var/lib/chroma
+chroma_accept_data_loss: false
 chroma_tls_ca_file: "{{ platform_tls_ca_file | default('/etc/sutazai/pki/ca.crt') }}"
 chroma_tls_cert_file: "{{ platform_tls_cert_file | default('/etc/sutazai/pki/host.crt') }}"
 chroma_tls_key_file: "{{ platform_tls_key_file | default('/etc/sutazai/pki/host.key') }}"

@@ -50,13 +50,25 @@ argument_specs:
       chroma_memory_max_percent:
         description: >-
           Memory limit, as a percentage of the host's RAM. Above the limit, Chroma is killed and restarted. Indexes are held in memory, and one
-          million vectors with 1024 dimensions need about 4 GiB.
+          million vectors with 1024 dimensions need about 4 GiB. Each agent needs about 2.5 MB more.
         type: int
         default: "{{ 'chroma' | sutazai.platform.memory_percent }}"
+      chroma_cached_indexes:
+        description: >-
+          Maximum number of collections whose index stays in RAM. Other indexes are loaded again when they are used. The minimum is 256. V(0) keeps
+          Chroma's default of 65,536.
+        type: int
+        default: 0
       chroma_data_directory:
         description: Directory in which collections are stored.
         type: path
         default: /var/lib/chroma
+      chroma_accept_data_loss:
+        description: >-
+          Whether a shard that has lost its data becomes available without a restore. Its agents then have an empty memory. Set it for one run,
+          with C(-e).
+        type: bool
+        default: false
       chroma_tls_ca_file:
         description: Path of the CA bundle that verifies client certificates.
         type: path

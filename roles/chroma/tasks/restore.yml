@@ -32,6 +32,26 @@
     port: "{{ __chroma_local_port }}"
     replace_data: "{{ chroma_restore_replace_data }}"
 
+- name: Measure the free space in the Chroma data directory
+  ansible.builtin.command:
+    argv: [df, --output=avail, --block-size=1, "{{ chroma_data_directory }}"]
+  register: __chroma_free
+  check_mode: false
+  changed_when: false # only reads
+  when: __chroma_restore_upload
+
+# The copy, and the loaded collections, which are at least as large.
+- name: Fail if the Chroma backup does not fit on the data disk
+  ansible.builtin.assert:
+    that: __chroma_free.stdout_lines[-1] | int >= __chroma_needed | int
+    quiet: true
+    fail_msg: >-
+      Nothing was restored, because {{ chroma_data_directory }} on {{ inventory_hostname }} has
+      {{ __chroma_free.stdout_lines[-1] | int | human_readable }} free. Free at least {{ __chroma_needed | int | human_readable }}.
+  vars:
+    __chroma_needed: "{{ __chroma_restore.size_bytes * 2 }}"
+  when: __chroma_restore_upload
+
 - name: Restore the Chroma backup
   block:
     - name: Copy the backup from the controller

@@ -7,7 +7,7 @@ __chroma_unit: /etc/systemd/system/chroma.service
 __chroma_guard: sutazai-guard-chroma
 __chroma_backup_directory: /var/backups/chroma
 __chroma_backup_library: /usr/local/lib/sutazai/chroma-backup
-__chroma_restore_staging: /run/chroma-restore
+__chroma_restore_staging: "{{ chroma_data_directory }}/restore.gz"
 __chroma_restore_upload: "{{ chroma_restore_from is match('/') }}"
 __chroma_architecture: "{{ {'aarch64': 'aarch64'}.get(ansible_facts['architecture'] | default('x86_64'), 'x86_64') }}"
 # As PyPI publishes them. Another version needs chroma_artifact_url and chroma_artifact_sha256.
@@ -24,6 +24,18 @@ __chroma_local_port: 8021
 __chroma_collections: /api/v2/tenants/default_tenant/databases/default_database/collections
 __chroma_url: "https://{{ __chroma_host }}:{{ chroma_port }}"
 __chroma_local_url: "http://127.0.0.1:{{ __chroma_local_port }}"
+# The file that the role celery writes on each worker host.
+__chroma_worker_settings_file: /etc/sutazai/celery/settings.env
+# If no worker host is reachable, a loss cannot be ruled out.
+__chroma_lost: >-
+  {{ __chroma_workers.results | selectattr('found', 'defined') | selectattr('found') | list | length > 0
+     or 0 < __chroma_workers.results | length == __chroma_workers.results | selectattr('unreachable', 'defined') | list | length }}
+__chroma_lost_file: "{{ chroma_data_directory }}/lost"
+__chroma_marker: sutazai.awaiting-restore
+__chroma_marker_url: "{{ __chroma_local_url }}{{ __chroma_collections }}/{{ __chroma_marker }}"
+__chroma_needs_restore: >-
+  The Chroma shard {{ inventory_hostname }} is unavailable until its backup is restored (docs/memory.md). To give up its passages, run
+  playbooks/memory.yml once with -e chroma_accept_data_loss=true.
 # Collections and what is in them. Whoever is let in can't make or remove databases and tenants.
 __chroma_rules:
   - {path: "{{ __chroma_collections }}", port: "{{ __chroma_local_port }}", hosts: true, host_groups: "{{ chroma_client_groups }}"}

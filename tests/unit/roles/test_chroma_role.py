@@ -6,6 +6,7 @@ import shutil
 
 import pytest
 import yaml
+from ansible_collections.sutazai.platform.plugins.module_utils.chroma import contents
 
 from tests.unit.roles.rendering import Role, by_path, complaints
 from tests.unit.roles.role_checks import errors
@@ -75,6 +76,7 @@ def test_the_defaults_pass():
         {"chroma_artifact_sha256": "abc"},
         {"chroma_port": 8021},
         {"chroma_memory_max_percent": 0},
+        {"chroma_cached_indexes": 10},
         {"chroma_data_directory": "data"},
     ],
 )
@@ -104,3 +106,36 @@ def test_a_shard_that_has_collections_is_not_removed(collections, may_go):
     checked = steps[refusal]["ansible.builtin.assert"]
     assert leaving.templar.evaluate_conditional(checked["that"]) is may_go
     assert f"memory-3 still has {collections} collections" in leaving.templar.template(checked["fail_msg"])
+
+
+def test_a_restore_is_staged_on_the_data_disk():
+    assert role(chroma_data_directory="/data").value("__chroma_restore_staging").startswith("/data/")
+
+
+def test_the_role_agrees_with_the_workers_and_the_restore_on_the_names():
+    assert role().value("__chroma_worker_settings_file") == Role("celery", {}).value("__celery_settings_file")
+    assert role().value("__chroma_marker") == contents.AWAITING_RESTORE
+    client = role().directory.parents[1] / "runtime/src/sutazai_runtime/clients/memory/chroma.py"
+    assert f'AWAITING_RESTORE = "{contents.AWAITING_RESTORE}"' in client.read_text(encoding="utf-8")
+
+
+@pytest.mark.parametrize(
+    ("workers", "lost"),
+    [
+        ([], False),
+        ([{"unreachable": True}, {"found": 0}, {"msg": "file not present"}], False),
+        ([{"unreachable": True}, {"found": 1}], True),
+        ([{"unreachable": True}], True),
+    ],
+)
+def test_an_empty_shard_is_lost_unless_the_workers_do_not_know_it(workers, lost):
+    assert role(__chroma_workers={"results": workers}).value("__chroma_lost") is lost
+
+
+def test_the_index_cache_is_limited_only_on_request():
+    def settings(**variables):
+        return yaml.safe_load(written(**variables)["/etc/sutazai/chroma/chroma.yaml"]["content"])
+
+    assert "segment_manager" not in settings()
+    cache = settings(chroma_cached_indexes=500)["segment_manager"]["hnsw_index_pool_cache_config"]
+    assert cache == {"memory": {"capacity": 500}}

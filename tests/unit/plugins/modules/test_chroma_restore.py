@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import gzip
+import io
 import json
 import shutil
 import subprocess
@@ -14,6 +16,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.chroma import con
 from ansible_collections.sutazai.platform.plugins.modules import chroma_restore
 
 from tests.integration import chroma_servers
+from tests.integration.ports import free_ports
 
 ROOT = Path(__file__).resolve().parents[4]
 LIBRARY = ("plugins/module_utils/common/backup_files.py", "plugins/module_utils/chroma/contents.py")
@@ -102,6 +105,41 @@ def test_what_was_there_is_there_again(chroma, take, capsys):
 
 
 def test_without_an_answer_there_is_no_backup(take):
-    failed = take(9)
+    (port,) = free_ports(1)
+    failed = take(port)
     assert failed.returncode == 1
-    assert failed.stderr.startswith("No backup of chroma was taken: Chroma does not respond at http://127.0.0.1:9/")
+    assert failed.stderr.startswith(
+        f"No backup of chroma was taken: Chroma does not respond at http://127.0.0.1:{port}/"
+    )
+
+
+def test_a_collection_that_is_deleted_during_the_backup_is_left_out(chroma):
+    server = filled(chroma)
+
+    class Deleting(io.StringIO):
+        def write(self, line: str) -> int:
+            if line.startswith('{"records"'):
+                server.ask("DELETE", "/collections/some")
+            return super().write(line)
+
+    backup, counts = Deleting(), {"collection_count": 1, "record_count": 0}
+    assert contents.save(server, backup) == counts
+    server.ask("DELETE", "/collections/empty")
+    assert contents.load(server, backup.getvalue().splitlines()) == counts
+    assert list(held(server)) == ["empty"]
+
+
+def test_a_shard_waits_for_a_complete_restore_and_takes_no_backup_until_then(chroma, take, capsys, tmp_path):
+    server = filled(chroma)
+    before, backup = held(server), Path(take().stdout.partition(": ")[0])
+    broken = tmp_path / "broken.gz"
+    broken.write_bytes(backup.read_bytes()[:-20])
+    assert restore(capsys, path=str(broken), port=chroma, replace_data=True)["failed"]
+    assert held(server) == before
+
+    broken.write_bytes(gzip.compress(b"not JSON"))
+    assert restore(capsys, path=str(broken), port=chroma, replace_data=True)["failed"]
+    assert list(held(server)) == [contents.AWAITING_RESTORE]
+    assert "the shard is waiting for a restore" in take().stderr
+    assert restore(capsys, path=str(backup), port=chroma)["record_count"] == 500
+    assert held(server) == before

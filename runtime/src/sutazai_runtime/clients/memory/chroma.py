@@ -22,6 +22,8 @@ LISTED = 1_000_000
 PAUSE_SECONDS = 0.25
 # What HAProxy says in front of a server that is away.
 AWAY = (502, 503, 504)
+# The role chroma creates this collection on a shard that has lost its data. A complete restore deletes it.
+AWAITING_RESTORE = "sutazai.awaiting-restore"
 
 
 class Gone(Exception):
@@ -68,13 +70,23 @@ class Server:
             raise Gone(said)
         raise Unavailable(said) if answer.status_code == 429 or answer.status_code >= 500 else Refused(said)
 
+    def require_data(self) -> None:
+        """A shard that is waiting for a restore must not report an empty memory, or accept writes that the restore would delete."""
+        if self._named(AWAITING_RESTORE):
+            raise Unavailable(f"the memory shard {self.name} is waiting for a restore. See docs/memory.md")
+
     def collection(self, name: str) -> Collection | None:
+        self.require_data()
+        return self._named(name)
+
+    def _named(self, name: str) -> Collection | None:
         try:
             return self._collection(self.ask("GET", f"/{name}"))
         except Gone:
             return None
 
     def collections(self) -> list[Collection]:
+        self.require_data()
         found: list[Collection] = []
         while page := self.ask("GET", f"?limit={LISTED}&offset={len(found)}"):
             found += map(self._collection, page)

@@ -84,6 +84,9 @@ class Memory:
     def forget(self, tenant_id: int, agent_id: str) -> None:
         """Everything, also what is being moved."""
         name = collection_name(tenant_id, agent_id)
+        # Any shard can have a copy. If one is unavailable, fail before the agent has lost its passages.
+        for server in self._shards.servers:
+            server.require_data()
         while there := self._shards.home(name).collection(name + COPY) or self._shards.find(name):
             there.delete()
 
