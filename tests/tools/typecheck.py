@@ -22,6 +22,7 @@ IN_RUNTIME_VENV = {
         "fairness/measure",
         "growth/__main__",
         "limits/measure",
+        "memory/__main__",
         "models/__main__",
         "workers/measure",
     )
