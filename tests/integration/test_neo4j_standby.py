@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import fcntl
 import json
 import os
 import shutil
@@ -232,9 +233,17 @@ def test_a_pause_keeps_the_lock_and_the_standby_gets_dumps_and_restored_data(hos
     for day in (1, 2, 3):
         (first.home / f"backups/neo4j-2026010{day}T000000Z.tar").write_text(f"dump {day}")
     before = lock(first)["copy"]
-    assert first.command("pause", "sh", "-ec", f"cd {first.home}; {restore}")[0] == 0
+    # The pause lasts as long as its command, even if the caller is killed.
+    script = f"cd {first.home}; echo paused; read line; {restore}"
+    with first.spawn("pause", "sh", "-ec", script, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as caller:
+        assert caller.stdout.readline() == "paused\n"
+        caller.kill()
+        caller.wait()
+        with (first.home / "standby/pause.lock").open() as file, pytest.raises(BlockingIOError):
+            fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
+        caller.stdin.write("continue\n")
     eventually(lambda: lock(first)["copy"] != before and lock(first)["successor"])
-    first.wait(state="primary", epoch=1)
+    first.wait(state="primary", epoch=1, peer=["graph-2", "127.0.0.1", second.settings["port"]])
     eventually(lambda: sorted(path.read_text() for path in second.home.glob("backups/*.tar")) == ["dump 2", "dump 3"])
 
     # A restart keeps the roles, and the standby drops a torn transaction that the primary's recovery removes.

@@ -8,6 +8,24 @@
 - name: Stop Neo4j permanently
   when: __neo4j_left.stat.exists
   block:
+    - name: Check whether the Neo4j supervisor is installed
+      ansible.builtin.stat:
+        path: "{{ __neo4j_standby }}"
+      register: __neo4j_supervisor
+
+    - name: Read the state of this Neo4j host
+      ansible.builtin.include_tasks: standby_status.yml
+      when: __neo4j_supervisor.stat.exists
+
+    - name: Fail if the Neo4j host that stays cannot take over
+      ansible.builtin.assert:
+        that: __neo4j_standby_status.standby_ready
+        quiet: true
+        fail_msg: >-
+          The Neo4j primary on {{ inventory_hostname }} was not removed, because the standby on {{ __neo4j_standby_status.peer | first }} cannot be
+          promoted. Run `neo4j-standby status` on the standby.
+      when: __neo4j_standby_status.holds_lock | default(false) and __neo4j_standby_status.peer | first in neo4j_members
+
     - name: Stop and disable the backup timer, the proxy and Neo4j
       sutazai.platform.clustered_service:
         name: "{{ item }}"
@@ -22,11 +40,6 @@
       vars:
         consul_service_name: "{{ neo4j_service }}"
       when: neo4j_register_service
-
-    - name: Check whether the Neo4j supervisor is installed
-      ansible.builtin.stat:
-        path: "{{ __neo4j_standby }}"
-      register: __neo4j_supervisor
 
     - name: Remove the Neo4j supervisor
       ansible.builtin.include_tasks: standby_remove.yml

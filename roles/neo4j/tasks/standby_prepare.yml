@@ -3,13 +3,15 @@
   ansible.builtin.stat:
     path: "{{ item }}"
     get_checksum: false
-  loop: ["{{ neo4j_data_directory }}/data/databases", "{{ __neo4j_standby_state_file }}"]
+  loop: ["{{ neo4j_data_directory }}/data/databases", "{{ __neo4j_standby_state_file }}", "{{ __neo4j_standby }}"]
   register: __neo4j_found
 
 - name: Record whether this Neo4j host has databases and is part of a pair
   ansible.builtin.set_fact:
     __neo4j_has_data: "{{ __neo4j_found.results[0].stat.exists }}"
     __neo4j_was_paired: "{{ __neo4j_found.results[1].stat.exists }}"
+    __neo4j_has_supervisor: "{{ __neo4j_found.results[2].stat.exists }}"
+    __neo4j_is_new: "{{ not __neo4j_found.results[0].stat.exists and not __neo4j_found.results[1].stat.exists }}"
 
 # The other host must also be in the run, because the supervisors compare their data before either one starts Neo4j.
 - name: Fail if a standalone Neo4j server cannot become the primary

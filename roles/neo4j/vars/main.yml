@@ -105,6 +105,13 @@ __neo4j_standby_check: /etc/systemd/system/neo4j-standby-check
 __neo4j_standby_status: "{{ __neo4j_standby_report.stdout | default('{}', true) | from_json }}"
 # Whether this host runs a Neo4j server. For a pair, standby_status.yml must run first.
 __neo4j_serves: "{{ not __neo4j_paired or __neo4j_standby_status.holds_lock | default(false) }}"
+# Both hosts are in this run, and neither one has databases or has run a supervisor. standby_prepare.yml must run first.
+__neo4j_new_pair: >-
+  {{ neo4j_members | map('extract', hostvars) | map(attribute='__neo4j_is_new', default=false) | reject | list | length == 0 }}
+# The other host cannot become the standby before this host restarts, so the restart cannot wait for the rolling restart.
+__neo4j_awaited_by_peer: >-
+  {{ __neo4j_paired and (not __neo4j_was_paired | default(true) or __neo4j_standby_status.peer | default(__neo4j_peer) != __neo4j_peer) }}
+__neo4j_peer: ["{{ __neo4j_standby_settings.peer_name }}", "{{ __neo4j_standby_settings.peer_address }}", "{{ neo4j_standby_port | int }}"]
 # Log shipping depends on the role's values.
 __neo4j_standby_fixed_settings: [server.directories.data, server.directories.transaction.logs.root, db.tx_log.preallocate, server.http.enabled]
 __neo4j_standby_settings:

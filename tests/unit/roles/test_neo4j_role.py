@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import json
+import subprocess
+
 import pytest
 from ansible.template import Templar
 
@@ -79,3 +82,39 @@ def test_only_a_healthy_member_that_knows_its_leader_counts(answer, counts):
     role = Role("neo4j", INVENTORY)
     (task,) = role.loader.load_from_file(str(role.directory / "tasks/cluster.yml"), trusted_as_template=True)
     assert Templar(role.loader, {"__neo4j_status": answer}).evaluate_conditional(task["block"][0]["until"]) is counts
+
+
+@pytest.mark.parametrize(
+    ("peer", "at_once"),
+    [
+        (["graph-1", "10.20.0.71", 7475], False),
+        (["graph-0", "10.20.0.71", 7475], True),
+        (["graph-1", "10.20.0.70", 7475], True),
+        (["graph-1", "10.20.0.71", 7000], True),
+    ],
+)
+def test_a_supervisor_that_would_reject_its_new_peer_restarts_at_once(peer, at_once):
+    found = {"__neo4j_was_paired": True, "__neo4j_standby_report": {"stdout": json.dumps({"peer": peer})}}
+    role = Role("neo4j", INVENTORY, **PAIR, **found, platform_tls_cert_file="/host.crt")
+    assert role.value("__neo4j_awaited_by_peer") is at_once
+    assert Role("neo4j", INVENTORY, **ALONE).value("__neo4j_awaited_by_peer") is False
+
+
+@pytest.mark.parametrize(
+    ("other", "deleted"), [({"__neo4j_is_new": True}, True), ({"__neo4j_is_new": False}, False), ({}, False)]
+)
+def test_the_lock_is_deleted_only_if_both_hosts_are_known_to_be_new(other, deleted):
+    hostvars = {"graph-1": other, "graph-2": {"__neo4j_is_new": True}}
+    assert Role("neo4j", INVENTORY, **PAIR, hostvars=hostvars).value("__neo4j_new_pair") is deleted
+
+
+def test_a_restore_that_failed_to_delete_the_old_data_does_not_bring_it_back(tmp_path):
+    def restore(commands):
+        role = Role("neo4j", INVENTORY, **PAIR, neo4j_data_directory=str(tmp_path), __neo4j_admin="admin")
+        script = role.expression("{{ lookup('sutazai.platform.template', 'restore.sh.j2') }}")
+        return subprocess.run(["sh", "-euc", f"{commands}\n{script}"], check=False).returncode
+
+    (tmp_path / "data/old").mkdir(parents=True)
+    assert restore('admin() { mkdir -p data/loaded; }; rm() { [ "$1" != -r ] || exit 9; command rm "$@"; }') == 9
+    assert restore("admin() { mkdir data; false; }") == 1
+    assert sorted(str(path.relative_to(tmp_path)) for path in tmp_path.rglob("*")) == ["data", "data/loaded"]

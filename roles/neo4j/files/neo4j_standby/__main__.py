@@ -49,9 +49,10 @@ def crash(failure: threading.ExceptHookArgs) -> None:
 def pause(settings: Settings, store: Store, command: list[str]) -> int:
     if not status(settings)["holds_lock"]:
         raise SystemExit(f"{settings.name} is not the primary. Run the command on the primary.")
-    with store.requesting("pause"):
+    with store.requesting("pause") as request:
         wait_for(settings, lambda found: found["state"] == "paused", STOP_SECONDS)
-        return subprocess.run(command, check=False).returncode
+        # If this process is killed, Neo4j stays stopped until the command has exited too.
+        return subprocess.run(command, check=False, pass_fds=[request]).returncode
 
 
 def promote(settings: Settings, store: Store, empty: bool) -> int:

@@ -12,7 +12,7 @@ from .endpoint import BACKUP, backups
 from .lock import FAILURES
 from .peer import Peer, below
 from .settings import Settings
-from .store import ABOUT, Store, flush, flush_tree, log_position, logs, remove, write_json
+from .store import ABOUT, Store, flush, flush_tree, newest_logs, remove, write_json
 
 SHIP_SECONDS = 0.2
 
@@ -69,7 +69,7 @@ class Follower:
     def copy_logs(self, root: Path, copy: str, confirmation: dict[str, str]) -> None:
         manifest = self.log_peer.json("/logs", copy=copy, applied=self.applied, **confirmation)
         sizes: dict[str, int] = manifest["sizes"]
-        newest = {log_position(name)[0]: name for name in logs(root)}.values()
+        newest = newest_logs(root)
         for name, size in sizes.items():  # oldest first, so the logs never have a gap
             target = root / name
             if not target.exists():

@@ -16,7 +16,7 @@ from .endpoint import CHUNK, tls_context
 from .lock import FAILURES
 from .settings import Settings
 
-#: Each append reads this many bytes again. They differ if the primary truncated the log during crash recovery.
+#: Each append reads this many bytes again. They differ if Neo4j truncated the log during crash recovery, or overwrote its last zeros.
 OVERLAP = 4096
 
 

@@ -26,6 +26,8 @@ from .decisions import Member
 LOG = re.compile(r"(transactions/[^/]+)/neostore\.transaction\.db\.(\d+)")
 #: In a base copy, the file with its id.
 ABOUT = "base.json"
+#: A log's header or last entry can end in fewer zeros than this. It must be less than the standby's OVERLAP.
+KEPT_ZEROS = 256
 
 
 def flush(path: Path) -> None:
@@ -76,6 +78,27 @@ def logs(root: Path) -> list[str]:
     """The transaction logs of all databases, oldest first."""
     names = (str(path.relative_to(root)) for path in root.glob("transactions/*/*"))
     return sorted(filter(LOG.fullmatch, names), key=log_position)
+
+
+def newest_logs(root: Path) -> list[str]:
+    """The log of each database that Neo4j writes to."""
+    return list({log_position(name)[0]: name for name in logs(root)}.values())
+
+
+def trim_preallocation(log: Path) -> None:
+    """Removes the zeros at the end of a log. Neo4j would overwrite them, but the standby fetches only appended bytes.
+
+    A dump of a server with Neo4j's default settings has such a log. Neo4j must be stopped.
+    """
+    with log.open("r+b") as file:
+        size = used = file.seek(0, os.SEEK_END)
+        while used:
+            start = file.seek(max(0, used - (1 << 20)))
+            used = start + len(file.read(used - start).rstrip(b"\0"))
+            if used > start:
+                break
+        if used + KEPT_ZEROS < size:
+            file.truncate(used + KEPT_ZEROS)
 
 
 def store_files(root: Path) -> list[str]:
@@ -130,6 +153,8 @@ class Store:
         """Neo4j must be stopped."""
         remove(self.incoming)
         try:
+            for name in newest_logs(self.data):
+                trim_preallocation(self.data / name)
             copy_files(self.data, self.incoming, store_files(self.data))
             link_logs(self.data, self.incoming)
             write_json(self.incoming / ABOUT, {"id": uuid.uuid4().hex, "log_bytes": self.log_bytes(self.incoming)})
@@ -164,7 +189,7 @@ class Store:
         """Links new logs into the base copy. False if the base copy no longer leads to the databases, as after a restore."""
         if not self.base_id():
             return False
-        for name in {log_position(name)[0]: name for name in logs(self.base)}.values():
+        for name in newest_logs(self.base):
             if not (self.data / name).exists() or not (self.data / name).samefile(self.base / name):
                 return False
         with contextlib.suppress(FileNotFoundError):  # Neo4j has just pruned a log. The next call continues
@@ -197,12 +222,12 @@ class Store:
             return 0
 
     @contextlib.contextmanager
-    def requesting(self, name: str) -> Iterator[None]:
-        """A request to the supervisor is a file lock, so it ends with the process that holds it."""
+    def requesting(self, name: str) -> Iterator[int]:
+        """A request to the supervisor is a file lock, so it ends with the last process that has the yielded descriptor."""
         handle = os.open(self.directory / f"{name}.lock", os.O_RDONLY | os.O_CREAT, 0o644)
         try:
             fcntl.flock(handle, fcntl.LOCK_EX)
-            yield
+            yield handle
         finally:
             os.close(handle)
 

@@ -43,6 +43,7 @@ class Supervisor:
             "state": primary.state if primary else "standby" if following and live else "waiting",
             "reason": self.reason,
             "primary": record.primary if record else "",
+            "peer": [self.settings.peer_name, self.settings.peer_address, self.settings.peer_port],
             "holds_lock": primary is not None,
             "epoch": me.epoch,
             "standby_ready": bool(record and record.successor) if primary else following,
@@ -87,6 +88,8 @@ class Supervisor:
             self.record, self.unchanged_since, self.seen_renewal = record, now(), self.seen_renewal or renewed
             if record and renewed:
                 self.follow(self.store.member(), record)
+        if record and asked - self.unchanged_since > record.lease_seconds:
+            self.follower.wanted = ""  # the primary is fenced, and a request to a lost host would delay the claim
         me, forced = self.store.member(), self.store.requested("promote")
         patience = 0 if self.seen_renewal else self.settings.cold_start_seconds
         if forced:  # if there is no lock, a running primary must have time to write it again
