@@ -73,6 +73,7 @@ nav:
       - usage.md
       - memory.md
       - qdrant.md
+      - neo4j.md
       - history.md
       - postgresql.md
       - redis.md

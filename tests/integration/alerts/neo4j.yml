@@ -30,7 +30,7 @@ tests:
         alertname: Neo4jHasNoPrimary
         exp_alerts: &no_primary
           - exp_labels: {severity: critical}
-            exp_annotations: {summary: No Neo4j host serves as the primary., runbook: "docs/neo4j.md#neo4jhasnoprimary"}
+            exp_annotations: {summary: No Neo4j host serves as the primary., runbook: "docs/alerts.md#neo4jhasnoprimary"}
   - name: the primary does not start, and the standby is damaged
     interval: 1m
     input_series:
@@ -49,25 +49,25 @@ tests:
           - exp_labels: {severity: warning, host: graph-1}
             exp_annotations:
               summary: The Neo4j primary on graph-1 has no standby that can be promoted.
-              runbook: docs/neo4j.md#neo4jstandbynotready
+              runbook: docs/alerts.md#neo4jstandbynotready
       - eval_time: 20m
         alertname: Neo4jStandbyCheckFailed
         exp_alerts:
           - exp_labels: {severity: critical, host: graph-2}
             exp_annotations:
               summary: The Neo4j standby on graph-2 failed its consistency check.
-              runbook: docs/neo4j.md#neo4jstandbycheckfailed
+              runbook: docs/alerts.md#neo4jstandbycheckfailed
       - eval_time: 20m
         alertname: Neo4jReplayIsLarge
         exp_alerts:
           - exp_labels: {severity: warning, host: graph-1}
             exp_annotations:
               summary: A failover of Neo4j on graph-1 would replay more than 1 GiB of transaction logs.
-              runbook: docs/neo4j.md#neo4jreplayislarge
+              runbook: docs/alerts.md#neo4jreplayislarge
       - eval_time: 20m
         alertname: Neo4jHasDivergedData
         exp_alerts:
           - exp_labels: {severity: warning, host: graph-2}
             exp_annotations:
               summary: The former Neo4j primary on graph-2 has set aside data that may contain lost writes.
-              runbook: docs/neo4j.md#neo4jhasdivergeddata
+              runbook: docs/alerts.md#neo4jhasdivergeddata
