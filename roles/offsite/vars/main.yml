@@ -37,7 +37,7 @@ __offsite_server_packages: >-
 
 # A new member of these clusters gets the data from the other members, so its backups are as good as its predecessor's.
 __offsite_new_replicas: >-
-  {{ __offsite_here | select('in', ['consul', 'rabbitmq', 'redis', 'postgresql'])
+  {{ __offsite_here | select('in', ['consul', 'rabbitmq', 'redis', 'postgresql'] + (['neo4j'] if __offsite_members.neo4j | length == 2 else []))
      | reject('in', __offsite_files.found_paths | default([]) | map('basename') | map('split', '.') | map('first') | list) | list }}
 __offsite_inherited: >-
   {{ __offsite_peers.results | default([]) | map(attribute='found_paths', default=[]) | flatten | map('basename') | map('split', '.') | map('first') | list }}
