@@ -102,6 +102,10 @@ bugfixes:
   - agent - ``GET /v1/tasks/{id}`` returns 503 instead of ``pending`` if Redis has no result and the history is unavailable.
   - qdrant - restarts wait for replicas, lost members can be replaced, and the password and the CA rotate without splitting the cluster.
   - neo4j - the HTTP API returns ``https`` URLs, an interrupted backup starts the server again, and a restore is not limited by the size of ``/run``.
+  - neo4j - an interrupted restore no longer brings back partly deleted data.
+  - chroma - a replaced shard is unavailable until it is restored or ``chroma_accept_data_loss`` is set. Before, it returned no passages as a success.
+  - chroma - a backup succeeds while agents delete passages, a restore verifies the backup first, and ``chroma_cached_indexes`` limits the index cache.
+  - rabbitmq - a restore accepts a backup that was taken while clients had exclusive queues.
   - pgbackrest - a replaced repository host waits for the archive lock when it creates the stanza.
   - The health checks of Swarm, agents, workers, applications, keepalived and the autoscaler retry transient errors until their deadline.
   - >-

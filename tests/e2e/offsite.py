@@ -86,7 +86,7 @@ def test_flipped_byte(platform: Platform) -> None:
     pack = flip(f"{FILER}/redis/{node.name}/data")
     try:
         assert run_unit(node, "drill") == "exit-code"
-        eventually(lambda: failed_drills(platform), "the alert RestoreDrillFailed")
+        eventually(lambda: backup in failed_drills(platform), "the alert RestoreDrillFailed")
         assert failed_drills(platform) == [backup]
     finally:
         flip(pack)

@@ -46,7 +46,10 @@ def serve(ready: Callable[[], object], *command: object) -> None:
         except (Problem, OSError):
             pass  # the server is still starting
         time.sleep(0.2)
-    raise Problem(f"{Path(str(command[0])).name} exited: {last_lines(LOG.read_text(errors='replace'))}")
+    output = LOG.read_text(errors="replace")
+    # The cause comes first. An Erlang crash report can follow it.
+    errors = "".join(re.findall(r"(?im)^.*\b(?:error|fatal)\b.*\n", output)[:4])
+    raise Problem(f"{Path(str(command[0])).name} exited: {last_lines(errors or output)}")
 
 
 def listening(port: int) -> bool:
@@ -130,12 +133,14 @@ def rabbitmq(request: Settings) -> str:
     expected = restorable(saved)
     path.write_text(json.dumps(saved), encoding="utf-8")
     Path("rabbitmq.conf").write_text(f"load_definitions = {path}\nlog.console = true\nlog.console.level = error\n")
+    Path("conf.d").mkdir()
     Path("plugins").write_text(f"[{','.join(request['plugins'])}].\n")
     os.environ.update(
         RABBITMQ_NODENAME="drill@localhost",
         RABBITMQ_CONF_ENV_FILE=str(here / "none"),
         RABBITMQ_ADVANCED_CONFIG_FILE=str(here / "none.config"),
         RABBITMQ_CONFIG_FILE=str(here / "rabbitmq.conf"),
+        RABBITMQ_CONFIG_FILES=str(here / "conf.d"),  # the default directory has the live cluster's peers
         RABBITMQ_ENABLED_PLUGINS_FILE=str(here / "plugins"),
         RABBITMQ_MNESIA_BASE=str(here / "data"),
         RABBITMQ_LOG_BASE=str(here / "log"),
