@@ -176,4 +176,4 @@ def test_preflight_refuses_a_model_that_the_new_inventory_does_not_serve(tmp_pat
     path = tmp_path / "prod/group_vars/all/request_path.yml"
     path.write_text(path.read_text().replace("celery_inference_model: smollm2", "celery_inference_model: llama3"))
     (problem,) = examine(tmp_path / "prod")[0]
-    assert problem.what == "celery_inference_model is 'llama3', but ollama_models has only smollm2 and minilm."
+    assert problem.what == "celery_inference_model is 'llama3', but ollama_models has only smollm2, minilm."

@@ -131,8 +131,9 @@ def rabbitmq(request: Settings) -> str:
     for kind, count in about.items():
         require(kind, len(saved.get(kind) or []), count)
     expected = restorable(saved)
-    path.write_text(json.dumps(saved), encoding="utf-8")
-    Path("rabbitmq.conf").write_text(f"load_definitions = {path}\nlog.console = true\nlog.console.level = error\n")
+    path.write_text(json.dumps(expected), encoding="utf-8")
+    logging = "log.console = true\nlog.console.level = error\nlog.console.use_colors = off\n"
+    Path("rabbitmq.conf").write_text(f"load_definitions = {path}\n{logging}")
     Path("conf.d").mkdir()
     Path("plugins").write_text(f"[{','.join(request['plugins'])}].\n")
     os.environ.update(

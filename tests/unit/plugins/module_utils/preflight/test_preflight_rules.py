@@ -208,7 +208,12 @@ def test_every_role_that_follows_postgresqls_shared_variables_is_compared():
         "application_postgresql_reserved_connections",
     }
     assert following.pop("platform_postgresql_max_connections") == pooled
-    assert following.pop("platform_postgresql_scope") == {"patroni_scope", "pgbackrest_stanza"}
+    # The playbooks set offsite_postgresql_stanza to pgbackrest_stanza.
+    assert following.pop("platform_postgresql_scope") == {
+        "patroni_scope",
+        "pgbackrest_stanza",
+        "offsite_postgresql_stanza",
+    }
     assert following == {
         shared: {says, *names} for shared, (_what, says, names) in pairs.POSTGRESQL.items() if shared in following
     }
