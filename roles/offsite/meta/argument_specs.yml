@@ -88,7 +88,7 @@ argument_specs:
         type: str
         default: "{{ platform_postgresql_scope | default('postgresql') }}"
       offsite_postgresql_superuser:
-        description: Name of PostgreSQL's superuser.
+        description: Name of PostgreSQL's superuser. The playbooks set it to C(pgbackrest_postgresql_superuser).
         type: str
         default: "{{ platform_postgresql_superuser | default('postgres') }}"
       offsite_postgresql_passphrase:

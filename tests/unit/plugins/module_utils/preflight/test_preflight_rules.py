@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 import pytest
+import yaml
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight import (
     accounts,
     files,
@@ -201,6 +202,9 @@ def test_every_role_that_follows_postgresqls_shared_variables_is_compared():
         for shared in roles()[1]
         if shared.startswith(("platform_postgresql_", "platform_patroni_"))
     }
+    # The playbooks set these from pgBackRest's variables, so they cannot differ.
+    derived = yaml.safe_load((ROOT / "playbooks/parts/offsite/vars/pgbackrest.yml").read_text(encoding="utf-8"))
+    following = {shared: names - set(derived) for shared, names in following.items()}
     pooled = {
         "patroni_max_connections",
         "pgbouncer_postgresql_max_connections",
@@ -208,12 +212,7 @@ def test_every_role_that_follows_postgresqls_shared_variables_is_compared():
         "application_postgresql_reserved_connections",
     }
     assert following.pop("platform_postgresql_max_connections") == pooled
-    # The playbooks set offsite_postgresql_stanza to pgbackrest_stanza.
-    assert following.pop("platform_postgresql_scope") == {
-        "patroni_scope",
-        "pgbackrest_stanza",
-        "offsite_postgresql_stanza",
-    }
+    assert following.pop("platform_postgresql_scope") == {"patroni_scope", "pgbackrest_stanza"}
     assert following == {
         shared: {says, *names} for shared, (_what, says, names) in pairs.POSTGRESQL.items() if shared in following
     }
