@@ -88,7 +88,7 @@ class Joining:
     def _pending(self) -> list[Shard]:
         if not self._file.exists():
             return []
-        return [(collection, number) for collection, number in json.loads(self._file.read_text(encoding="utf-8"))]
+        return [(entry[0], entry[1]) for entry in json.loads(self._file.read_text(encoding="utf-8"))]
 
     def _record(self, shards: list[Shard]) -> None:
         temporary = self._file.with_suffix(".tmp")

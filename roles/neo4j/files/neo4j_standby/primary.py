@@ -44,7 +44,7 @@ class Primary:
             stamp = now()
             if query["copy"] != self.copy or not self.store.extend_base():
                 raise OSError("The base copy is outdated")
-            source, _, applied = query.get("applied", "").rpartition("@")
+            source, _separator, applied = query.get("applied", "").rpartition("@")
             if source == f"{self.run_id}/{self.copy}" and "identity" in query:
                 self.standby, self.confirmed = query["identity"], float(applied)
             sizes = {name: (self.store.base / name).stat().st_size for name in logs(self.store.base)}
