@@ -106,6 +106,7 @@ bugfixes:
   - chroma - a replaced shard is unavailable until it is restored or ``chroma_accept_data_loss`` is set. Before, it returned no passages as a success.
   - chroma - a backup succeeds while agents delete passages, a restore verifies the backup first, and ``chroma_cached_indexes`` limits the index cache.
   - rabbitmq - a restore accepts a backup that was taken while clients had exclusive queues.
+  - swarm - a host joins through a working manager. Before, the join failed if the inventory's first manager was down or had not joined yet.
   - pgbackrest - a replaced repository host waits for the archive lock when it creates the stanza.
   - The health checks of Swarm, agents, workers, applications, keepalived and the autoscaler retry transient errors until their deadline.
   - >-

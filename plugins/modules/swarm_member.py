@@ -30,7 +30,7 @@ options:
     description: IP address that this host advertises to the other nodes. Required with O(state=present).
     type: str
   managers:
-    description: IP addresses of all managers, without ports.
+    description: IP addresses of all managers, without ports. Docker joins through the first one that is not O(address).
     type: list
     elements: str
     default: []
@@ -122,7 +122,7 @@ def initialise(engine: Engine, wanted: dict[str, Any]) -> None:
 
 
 def join(engine: Engine, wanted: dict[str, Any]) -> None:
-    """Join through any manager; the engine goes on in the background when it doesn't get through at once."""
+    """Join through the first other manager; the engine goes on in the background when it doesn't get through at once."""
     body = {
         "ListenAddr": f"{wanted['address']}:{PORT}",
         "AdvertiseAddr": f"{wanted['address']}:{PORT}",

@@ -11,7 +11,7 @@
 - name: Join the Swarm as a manager
   sutazai.platform.swarm_member:
     address: "{{ swarm_address }}"
-    managers: "{{ __swarm_manager_addresses }}"
+    managers: "{{ __swarm_join_addresses }}"
     join_token: "{{ __swarm_tokens.tokens.manager | default(omit) }}"
   throttle: 1
   no_log: true
@@ -20,7 +20,7 @@
 - name: Join the Swarm as a worker
   sutazai.platform.swarm_member:
     address: "{{ swarm_address }}"
-    managers: "{{ __swarm_manager_addresses }}"
+    managers: "{{ __swarm_join_addresses }}"
     join_token: "{{ __swarm_tokens.tokens.worker | default(omit) }}"
   no_log: true
   when: not __swarm_is_manager

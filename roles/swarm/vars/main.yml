@@ -1,5 +1,7 @@
 ---
 __swarm_manager_addresses: "{{ swarm_managers | map('extract', hostvars, 'platform_address') | list }}"
+# Docker contacts only the first address, so that must be a manager that is known to work.
+__swarm_join_addresses: "{{ ([hostvars[__swarm_seed.host].platform_address] + __swarm_manager_addresses) | unique }}"
 __swarm_is_manager: "{{ inventory_hostname in swarm_managers }}"
 __swarm_nodes: >-
   {%- set nodes = [] -%}

@@ -57,3 +57,9 @@ def test_an_engine_that_fails_for_a_while_is_started_again():
     unit, service = text.split("[Service]")
     assert "StartLimitIntervalSec=0\n" in unit
     assert "RestartSec=2\n" in service
+
+
+def test_a_host_joins_through_the_working_manager():
+    hosts = {"manager-1.example": {"platform_address": "10.0.0.1"}, "manager-2": {"platform_address": "10.0.0.2"}}
+    joining = role(hostvars=hosts, __swarm_seed={"host": "manager-2", "new": False})
+    assert joining.value("__swarm_join_addresses") == ["10.0.0.2", "10.0.0.1"]
