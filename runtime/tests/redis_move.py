@@ -97,6 +97,13 @@ class Move:
         first = self.new.call(masters[0], "CLUSTER", "MYID")
         self.new.call(replica, "CLUSTER", "REPLICATE", first)
         wait_for(lambda: "master_link_status:up" in str(self.new.call(replica, "INFO", "replication")), "no replica")
+        # CLUSTER SLOTS omits a replica until its replication offset is above 0. The copier could not fence it before that.
+        self.new.call(masters[0], "CONFIG", "SET", "repl-ping-replica-period", 1)
+        replica_id = self.new.call(replica, "CLUSTER", "MYID")
+        wait_for(
+            lambda: all(replica_id in str(self.new.call(name, "CLUSTER", "SLOTS")) for name in masters),
+            "the masters do not list the replica",
+        )
         self.cluster = redis.RedisCluster(
             host="127.0.0.1", port=self.new.ports[masters[1]], protocol=2, **self.new.sign_in("admin")
         )

@@ -66,10 +66,14 @@ def test_redis_is_uploaded_and_drilled_and_a_flipped_byte_names_its_backup(bucke
     assert f'sutazai_offsite_drill_failed{{store="redis",backup="{second}"}} 0' in host.metrics()
     assert "sutazai_offsite_drill_rto_seconds" in host.metrics()
 
-    bucket.flip(packs[0])  # of the older backup, which the drill does not load
-    assert host.run("drill", fails=True)["backup"] == first
-    assert f'sutazai_offsite_drill_failed{{store="redis",backup="{first}"}} 1' in host.metrics()
-    assert os.listdir(host.root / "drill") == []
+    assert len(packs) == 2  # the data and the tree of the older backup, which the drill does not load
+    for pack in packs:
+        bucket.flip(pack)
+        failed = host.run("drill", fails=True)
+        assert failed["backup"] == first, failed["problem"]
+        assert f'sutazai_offsite_drill_failed{{store="redis",backup="{first}"}} 1' in host.metrics()
+        assert os.listdir(host.root / "drill") == []
+        bucket.flip(pack)
 
 
 def test_a_new_host_cannot_replace_the_backups_before_it_takes_over(bucket: Bucket, redis_socket: Path) -> None:

@@ -53,8 +53,12 @@ RESTARTED_BY = {
 }
 #: The engine is healthy when its Swarm is.
 VERIFIED_AS = {"docker": "swarm", "kong": "gateways", "envoy_gateway": "gateways"}
-#: The task that loads the rules also tests them with a new connection, because it must roll them back if that fails.
-VERIFIED_BY = {"firewall": "sutazai.platform.firewall : Apply the firewall rules and test a new SSH connection"}
+VERIFIED_BY = {
+    # The task that loads the rules also tests them with a new connection, because it must roll them back if that fails.
+    "firewall": "sutazai.platform.firewall : Apply the firewall rules and test a new SSH connection",
+    # The role runs no server. This task opens each repository in the bucket with the host's keys.
+    "offsite": "sutazai.platform.offsite : Create or claim this host's repositories",
+}
 
 
 @dataclass

@@ -105,8 +105,8 @@ def load(store: Store, snapshot: Snapshot, scratch: Path) -> str:
 def damaged(repository: Repository, report: str) -> list[str]:
     """The backups that use the packs, trees or snapshots in the report of `restic check`, oldest first."""
     named = set(re.findall(r"\b[0-9a-f]{8,64}\b", report))
-    for kind, pattern in (("pack", r"\bpack:? ([0-9a-f]{8,64})\b"), ("tree", r"\btree ([0-9a-f]{8,64})\b")):
-        if identifiers := sorted(set(re.findall(pattern, report, re.IGNORECASE)))[:20]:
+    for kind, label in (("pack", "pack:?|pack ID does not match, want"), ("tree", "tree")):
+        if identifiers := sorted(set(re.findall(rf"\b(?:{label}) ([0-9a-f]{{8,64}})\b", report, re.IGNORECASE)))[:20]:
             found = repository.call("find", "--no-lock", f"--{kind}", *identifiers)
             named |= set(re.findall(r"snapshot ([0-9a-f]{8})", found.stdout + found.stderr))
     prefixes = tuple(named)
