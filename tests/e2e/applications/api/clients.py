@@ -53,8 +53,7 @@ def ollama_client(text):
     import ollama
 
     client = ollama.Client(host="http://ollama:11434")
-    model = client.list().models[0].model
-    client.show(model)
+    model = next(each.model for each in client.list().models if "completion" in client.show(each.model).capabilities)
     return {"text": text if client.generate(model, "Paris is the").response else None}
 
 
