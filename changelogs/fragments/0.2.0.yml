@@ -17,6 +17,8 @@ major_changes:
   - With ``platform_backup_bucket``, encrypted backups go to S3-compatible storage. ``restore_drill`` tests them, and ``rebuild`` restores a whole platform.
   - The playbook ``recover`` restores clusters that have lost their quorum for good. It prints what is lost and needs a confirmation.
 minor_changes:
+  - prometheus - new alerts for the error budget, a missing agent, keepalived, unreachable stores, dead letters, stalled queues, file systems and clocks.
+  - prometheus - new alerts for failures of Prometheus, Alertmanager and service discovery. The Watchdog stops while notifications fail.
   - neo4j - two Community hosts run a primary and a standby with fenced automatic failover.
   - autoscaler - agents are rebalanced after a host returns, unless ``autoscaler_rebalance`` is false. The alert ``SwarmServiceInOneFailureDomain`` is new.
   - failover - new faults ``stop_all_hosts``, ``stop_failure_domain`` and ``fill_disk``.
@@ -98,6 +100,16 @@ security_fixes:
     keys and the tracing and monitoring passwords if others can read the journals.
   - A tarball that was built from a checkout contained its inventories and their secrets. Inventories, vaults and keys are no longer included.
 bugfixes:
+  - prometheus - ``RequestsFail`` and ``AnswersFail`` fire at low traffic and at every scrape interval. ``CertificateExpires`` continues after the expiry.
+  - prometheus - a failed scrape alone no longer counts as a lost leader, and a dead agent no longer hides ``ServiceFails`` on its host.
+  - prometheus - ``RabbitMQStopsPublishers`` fires with both alarms, and ``NobodyWorks`` ignores Celery's delay queues.
+  - prometheus - the role creates ``prometheus_data_directory``. Preflight compares the credentials for VictoriaMetrics.
+  - exporter - file systems below ``/mnt`` and ``/media`` are monitored.
+  - alertmanager - preflight refuses unknown integrations, and a rejected configuration is reported with amtool's reason.
+  - haproxy, guard - failed requests are logged.
+  - grafana, victoriametrics - a changed inventory leaves no duplicate dashboards.
+  - grafana - values with ``#`` or ``;`` are quoted. Preflight refuses nested values, and a version that the download URL does not name.
+  - jaeger - the health check uses the stable API, which Jaeger 2.21 still has.
   - celery - a worker that stops responding after a broker failure is restarted, and each connection has its own control queue.
   - agent - ``GET /v1/tasks/{id}`` returns 503 instead of ``pending`` if Redis has no result and the history is unavailable.
   - qdrant - restarts wait for replicas, lost members can be replaced, and the password and the CA rotate without splitting the cluster.

@@ -141,7 +141,7 @@ def check_content(module: RedactingModule, wanted: dict, candidate: str) -> None
         module.fail_json(
             msg=(
                 f"{wanted['path']} was not written, because validation with `{wanted['validate']}` failed: "
-                f"{(err or out).strip()}"
+                + f"{out.strip()} {err.strip()}".strip()
             )
         )
 

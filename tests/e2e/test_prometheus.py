@@ -10,6 +10,13 @@ import pytest
 from ansible_collections.sutazai.platform.plugins.module_utils.common.components import table
 
 pytestmark = [pytest.mark.hosts("monitoring"), pytest.mark.unit("prometheus")]
+#: Other tests make requests and tasks fail on purpose, and the lab's webhook listens only during test_alertmanager.py.
+CAUSED_BY_TESTS = {
+    "ErrorBudgetBurnFast",
+    "ErrorBudgetBurnSlow",
+    "RabbitMQNewDeadLetters",
+    "AlertmanagerFailedToSendAlerts",
+}
 
 
 def ask(node, path: str, password: str = "", options: str = "-o /dev/null -w '%{http_code}'") -> str:
@@ -66,4 +73,28 @@ def test_it_has_every_host_and_every_component_that_has_metrics(node):
 
 
 def test_a_healthy_platform_raises_no_alert(node):
-    assert {one["metric"]["alertname"] for one in query(node, 'ALERTS{alertstate="firing"}')} == {"Watchdog"}
+    firing = {one["metric"]["alertname"] for one in query(node, 'ALERTS{alertstate="firing"}')}
+    assert firing - CAUSED_BY_TESTS == {"Watchdog"}
+
+
+def test_the_metrics_that_rules_read_exist(node):
+    """A rule is silent without its series. These are the series that no other test reads from the real servers."""
+    series = [
+        "alertmanager_notifications_failed_total",
+        "alertmanager_config_last_reload_successful",
+        "prometheus_notifications_dropped_total",
+        "prometheus_rule_evaluation_failures_total",
+        "node_filesystem_files_free and node_filesystem_readonly",
+        "node_time_seconds",
+        "sutazai_consul_leader_known == 1",
+    ]
+    if node.platform.group("postgresql"):
+        series += ['patroni_cluster_unlocked{job="postgresql"} == 0']
+    if node.platform.group("redis"):
+        series += ['redis_up{job="redis"} == 1']
+    if len(node.platform.group("rabbitmq")) > 1:
+        series += ['erlang_vm_dist_node_state{job="rabbitmq",peer=~"rabbit@.+"} == 3']
+    if len(node.platform.group("load_balancers")) > 1:
+        series += ['node_systemd_unit_state{name="keepalived.service",state="active"} == 1']
+        series += ['job:sutazai_edge_errors:increase5m{job="edge"}']
+    assert [each for each in series if not query(node, each)] == []

@@ -164,6 +164,6 @@ class Pair:
         (home / "data").mkdir(exist_ok=True)
         for template in UNITS[name]:
             text = here(role.expression(f"{{{{ lookup('ansible.builtin.template', '{template}') }}}}"))
-            lines = text.replace("\\\n", " ").splitlines()
+            lines = text.replace("\\\n", " ").replace("$$", "$").splitlines()
             command = next(line for line in lines if line.startswith("ExecStart=/")).removeprefix("ExecStart=")
             self.run(f"{template.partition('.')[0]}-{name}-{host}", shlex.split(command))

@@ -13,11 +13,14 @@ import yaml
 CHECKOUT = Path(__file__).resolve().parents[2]
 RULES = CHECKOUT / "roles" / "prometheus" / "files" / "rules"
 TESTS = Path(__file__).with_name("alerts")
+CASES = yaml.safe_load(Path(__file__).with_name("alert_cases.yml").read_text())
+FAULT_SECONDS = 180
 ALERTS = {
     rule["alert"]: rule
     for path in sorted(RULES.glob("*.yml"))
     for group in yaml.safe_load(path.read_text())["groups"]
     for rule in group["rules"]
+    if "alert" in rule
 }
 
 
@@ -28,12 +31,69 @@ def test_alerts_say_what_happened_and_nothing_else(path):
     assert done.returncode == 0, done.stdout + done.stderr
 
 
+def samples(course: str, interval: int, end: int) -> str:
+    """A series of alert_cases.yml in promtool's notation."""
+    before, _, after = course.partition(" then ")
+    value, values = 0.0, []
+    for second in range(0, end + 1, interval):
+        step = after if after and second >= FAULT_SECONDS else before
+        if step == "gone":
+            return " ".join([*values, "stale"])
+        start, counts, rate = step.partition("+")
+        if not counts:
+            value = float(start)
+        elif second:
+            value += float(rate) * interval
+        else:
+            value = float(start or 0)
+        values.append(f"{value:f}")
+    return " ".join(values)
+
+
+def promtool_test(name: str, case: dict, interval: int) -> dict:
+    # The last evaluation is late in a scrape interval, where a range has the fewest samples.
+    end = FAULT_SECONDS + case.get("seconds", 120) + max(interval - 10, 0) * 3 + 7
+    series = [{"series": each, "values": samples(str(value), interval, end)} for each, value in case["series"].items()]
+    firing = 'count by (alertname) (ALERTS{{alertstate="firing",alertname="{}"}})'
+    checks = [
+        {"expr": firing.format(alert), "eval_time": f"{second}s", "exp_samples": []}
+        for alerts, second in ((case.get("fires", []), FAULT_SECONDS - 1), (case.get("silent", []), end))
+        for alert in alerts
+    ] + [
+        {
+            "expr": firing.format(alert),
+            "eval_time": f"{end}s",
+            "exp_samples": [{"labels": f'{{alertname="{alert}"}}', "value": 1}],
+        }
+        for alert in case.get("fires", [])
+    ]
+    return {"name": name, "interval": f"{interval}s", "input_series": series, "promql_expr_test": checks}
+
+
+@pytest.mark.skipif(not shutil.which("promtool"), reason="no promtool: install Debian's package prometheus")
+@pytest.mark.parametrize("interval", [5, 10, 45, 60])
+def test_alerts_hold_at_each_permitted_interval(interval, tmp_path):
+    suite = {
+        "rule_files": [str(RULES / "*.yml")],
+        "evaluation_interval": f"{interval}s",
+        "tests": [promtool_test(name, case, interval) for name, case in CASES.items()],
+    }
+    (tmp_path / "cases.yml").write_text(yaml.safe_dump(suite))
+    done = subprocess.run(
+        ["promtool", "test", "rules", tmp_path / "cases.yml"], capture_output=True, text=True, check=False
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
 def test_each_alert_was_seen_to_fire_and_to_be_silent():
     fired, silent = set(), set()
     for path in TESTS.glob("*.yml"):
         for test in yaml.safe_load(path.read_text())["tests"]:
             for expected in test["alert_rule_test"]:
                 (fired if expected.get("exp_alerts") else silent).add(expected["alertname"])
+    for case in CASES.values():
+        fired.update(case.get("fires", []))
+        silent.update(case.get("silent", []))
     assert fired == set(ALERTS)
     assert silent == set(ALERTS) - {"Watchdog"}
 

@@ -57,6 +57,12 @@ def test_a_changed_secret_is_reported_without_its_value(tmp_path):
     assert (diff["before"], diff["after"]) == ("", "(only redacted values differ)\n")
 
 
+def test_a_validation_error_has_both_output_streams(tmp_path):
+    validate = "sh -c 'printf rea; echo son; printf sum >&2; echo mary >&2; exit 1' %s"
+    result = run_module("files", {"files": [{"path": str(tmp_path / "file"), "content": "", "validate": validate}]})
+    assert result["msg"].endswith("failed: reason summary")
+
+
 def test_no_secret_is_in_a_validation_error(tmp_path):
     files = [{"path": str(tmp_path / "file"), "content": SECRETS, "validate": "sh -c 'cat %s; exit 1'", **OWNER}]
     result = run_module("files", {"files": files})

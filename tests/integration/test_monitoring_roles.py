@@ -84,6 +84,12 @@ def test_a_service_that_fails_its_check_is_named_but_not_one_that_only_doesnt_le
     assert (alert["host"], alert["service"]) == ("consul-1", "ollama")
 
 
+def test_prometheus_knows_the_state_of_its_connection_to_consul(pair):
+    until(lambda: query(pair, "monitoring-1", "sutazai_consul_leader_known == 1"))
+    fresh = query(pair, "monitoring-1", "time() - sutazai_consul_last_read_timestamp_seconds < 150")
+    assert {one["endpoint"] for one in fresh} == {"catalog/services", "health/state/critical"}
+
+
 def test_nobody_reads_without_the_password(pair):
     for password in ("", "another one"):
         with pytest.raises(urllib.error.HTTPError, match="401"):
@@ -125,3 +131,5 @@ def test_people_hear_of_a_fault_once_and_not_of_a_host_that_is_worked_on(pair):
     time.sleep(20)  # the second Alertmanager waits 15 s for the first to have done it
     assert len(told("ComponentDown")) == 1
     assert told("HostDown") == [], "the hosts' own metrics can still be read"
+    assert query(pair, "monitoring-2", "sutazai_consul_leader_known == 0")
+    assert len(query(pair, "monitoring-2", "time() - sutazai_consul_last_read_timestamp_seconds > 30")) == 2

@@ -78,6 +78,11 @@ SERVICES = {
     "victoriametrics": ("victoriametrics", "victoriametrics_port"),
 }
 
+REMOTE_WRITE = {
+    "prometheus_store_user": "victoriametrics_user",
+    "prometheus_store_password": "victoriametrics_password",
+}
+
 #: What the workers add to a task's time before they kill it.
 HARD_LIMIT_SECONDS = 15
 
@@ -232,6 +237,28 @@ def services(inventory: Inventory) -> list[Problem]:
     return problems
 
 
+def _list(host: Host, variable: str) -> list[Any]:
+    value = host.get(variable)
+    return value if isinstance(value, list) else []
+
+
+def remote_write(inventory: Inventory) -> list[Problem]:
+    """VictoriaMetrics rejects the samples of a Prometheus with other credentials, and nothing else fails."""
+    return [
+        Problem(
+            f"{sent} differs from {expected} on {store.name}, so VictoriaMetrics would reject all samples.",
+            _where(host, store, [sent], expected),
+            f"Set {sent} to the same value as {expected}.",
+            (host.name,),
+        )
+        for host in inventory.members("monitoring")
+        for store in inventory.members("victoriametrics")
+        for sent, expected in REMOTE_WRITE.items()
+        if store.address in [str(each).rpartition(":")[0].strip("[]") for each in _list(host, "prometheus_stores")]
+        and _differ(host.get(sent), store.get(expected))
+    ]
+
+
 def task_time(inventory: Inventory) -> list[Problem]:
     """A task is acknowledged when it has ended. RabbitMQ closes the channel of a worker that takes longer than it waits.
 
@@ -334,4 +361,4 @@ def history(inventory: Inventory) -> list[Problem]:
     return problems
 
 
-RULES = (postgresql, connections, watched, gateways, nodes, services, task_time, deliveries, history)
+RULES = (postgresql, connections, watched, gateways, nodes, services, remote_write, task_time, deliveries, history)

@@ -98,11 +98,18 @@ FORMS = {"victoriametrics": for_victoriametrics, "grafana": for_grafana}
 
 
 def dashboards(groups: Mapping[str, Sequence[str]], form: str) -> list[dict[str, str]]:
-    """Their files, in the order in which they are to be shown."""
+    """The files in display order. A file's name does not depend on the inventory."""
+    names = [dashboard.name for dashboard in DASHBOARDS]
     return [
         {
-            "name": f"{number:02}-{dashboard.name}.json",
+            "name": f"{names.index(dashboard.name):02}-{dashboard.name}.json",
             "content": json.dumps(FORMS[form](dashboard), indent=1, ensure_ascii=False) + "\n",
         }
-        for number, dashboard in enumerate(present(groups))
+        for dashboard in present(groups)
     ]
+
+
+def obsolete_dashboards(files: Sequence[Mapping[str, str]]) -> list[str]:
+    """The other names that a dashboard of the platform can have on a host. Version 0.1 numbered only those in use."""
+    possible = (f"{number:02}-{each.name}.json" for last, each in enumerate(DASHBOARDS) for number in range(last + 1))
+    return sorted(set(possible) - {file["name"] for file in files})

@@ -27,6 +27,11 @@
       otherwise: >-
         alertmanager_routes has an invalid receiver. Each receiver must have exactly one key, the name of an integration such as email or webhook. Indent the
         integration's settings under that key.
+    - holds: "{{ __alertmanager_used_integrations is subset(__alertmanager_integrations) }}"
+      otherwise: >-
+        Alertmanager on this host has no integration named {{ __alertmanager_used_integrations | difference(__alertmanager_integrations) | join(', ') }}.
+        In alertmanager_receivers, alertmanager_routes and alertmanager_watchdog, use one of {{ __alertmanager_integrations | sort | join(', ') }},
+        without the suffix _configs.
     - holds: "{{ alertmanager_repeat_hours | int >= 1 }}"
       otherwise: alertmanager_repeat_hours must be at least 1, but is {{ alertmanager_repeat_hours }}.
   loop_control:

@@ -10,6 +10,12 @@ __alertmanager_peers: >-
   {%- set address = hostvars[host].platform_address %} --cluster.peer={{ '[' ~ address ~ ']' if ':' in address else address }}:{{ alertmanager_cluster_port -}}
   {%- endfor -%}
 __alertmanager_routed_receivers: "{{ alertmanager_routes | map(attribute='receivers') | flatten(levels=1) }}"
+__alertmanager_used_integrations: >-
+  {{ (alertmanager_receivers + [alertmanager_watchdog] + __alertmanager_routed_receivers) | select('mapping') | map('list') | flatten | unique | list }}
+# Debian 12 has Alertmanager 0.25, and Debian 13 has 0.28.
+__alertmanager_integrations: >-
+  {{ ['discord', 'email', 'opsgenie', 'pagerduty', 'pushover', 'slack', 'sns', 'telegram', 'victorops', 'webex', 'webhook', 'wechat']
+     + ([] if ansible_facts.distribution_major_version | default('') == '12' else ['jira', 'msteams', 'msteamsv2', 'rocketchat']) }}
 
 __alertmanager_server:
   cert_file: "{{ alertmanager_tls_cert_file }}"
@@ -51,7 +57,9 @@ __alertmanager_settings:
   # Who knows that a host is dead need not hear of what ran there.
   inhibit_rules:
     - {source_matchers: ['alertname="HostDown"'], target_matchers: ['alertname!="HostDown"'], equal: [host]}
-    - {source_matchers: ['alertname="ConsulHasNoLeader"'], target_matchers: ['alertname="PostgreSQLHasNoLeader"']}
+    - {source_matchers: ['alertname="ConsulHasNoLeader"'], target_matchers: ['alertname=~"PostgreSQLHasNoLeader|ConsulDiscoveryStale"']}
+    # A receiver that fails cannot report its own failure, so the dead man's switch does.
+    - {source_matchers: ['alertname="AlertmanagerFailedToSendAlerts"'], target_matchers: ['alertname="Watchdog"']}
   receivers: "{{ __alertmanager_named }}"
 __alertmanager_watchdog_route:
   matchers: ['alertname="Watchdog"']

@@ -15,6 +15,7 @@ __exporter_known:
     arguments: >-
       --web.listen-address={{ __exporter_listen }} --web.config.file={{ __exporter_program.settings_file }}
       --collector.disable-defaults {% for name in __exporter_collectors %} --collector.{{ name }}{% endfor %}{{ __exporter_textfile }}
+      --collector.filesystem.mount-points-exclude={{ __exporter_ignored_mounts }}
       --collector.systemd.enable-restarts-metrics --collector.systemd.unit-include=({{ __exporter_watched_units | join('|') }})[.]service
   redis:
     package: prometheus-redis-exporter
@@ -30,6 +31,8 @@ __exporter_known:
       -redis.addr={{ exporter_url }} -redis.user={{ exporter_user }} -redis.password-file={{ __exporter_program.settings_file }}
       -tls-ca-cert-file={{ exporter_tls_ca_file }} -tls-client-cert-file={{ exporter_tls_cert_file }} -tls-client-key-file={{ exporter_tls_key_file }}
 __exporter_collectors: [cpu, diskstats, filefd, filesystem, loadavg, meminfo, netdev, pressure, stat, systemd, time, timex, uname, vmstat]
+# Debian's default also excludes /mnt and /media, where data disks are often mounted. systemd reads $$ as $.
+__exporter_ignored_mounts: ^/(dev|proc|run|sys|var/lib/docker/.+|var/lib/containers/storage/.+)($$|/)
 # The role offsite writes its metrics to this directory.
 __exporter_textfile: >-
   {{ ' --collector.textfile --collector.textfile.directory=/var/lib/sutazai-metrics' if platform_backup_bucket | default('') else '' }}

@@ -21,6 +21,14 @@
       otherwise: >-
         grafana_settings must map each section of grafana.ini to a dictionary of settings. Move these keys into a section:
         {{ grafana_settings | dict2items | rejectattr('value', 'mapping') | map(attribute='key') | join(', ') }}
+    - holds: "{{ __grafana_nested_settings | length == 0 }}"
+      otherwise: >-
+        grafana_settings must not have a list or a dictionary as a value, but has one in {{ __grafana_nested_settings | join(', ') }}. Write a list as
+        one string, and a subsection with a dot, such as auth.ldap.
+    - holds: "{{ grafana_package_url is not match('https://dl[.]grafana[.]com/') or grafana_version | string in grafana_package_url }}"
+      otherwise: >-
+        grafana_package_url must name version {{ grafana_version }} (grafana_version), but is {{ grafana_package_url }}. The URL has a build number, so
+        copy it from Grafana's download page.
   loop_control:
     label: "{{ 'passed' if item.holds else item.otherwise | truncate(60) }}"
   when: not item.holds

@@ -24,6 +24,12 @@ __grafana_own_settings:
   snapshots: {external_enabled: false}
   users: {allow_sign_up: false}
 __grafana_all_settings: "{{ __grafana_own_settings | combine(grafana_settings, recursive=true) }}"
+__grafana_nested_settings: >-
+  {%- set found = [] -%}
+  {%- for section, settings in grafana_settings.items() if settings is mapping -%}
+  {%- for name, value in settings.items() if value is iterable and value is not string -%}{%- set _ = found.append(section ~ '.' ~ name) -%}{%- endfor -%}
+  {%- endfor -%}
+  {{ found }}
 # Where a value has $, Grafana puts in a variable's; doubled, it is one.
 __grafana_metrics_source:
   name: Metrics
@@ -78,7 +84,11 @@ __grafana_own_files:
   - {path: "{{ __grafana_dashboards }}", state: directory, group: grafana, mode: "0755"}
 __grafana_dashboard_files: >-
   {%- set files = [] -%}
-  {%- for file in groups | sutazai.platform.dashboards('grafana') -%}
+  {%- set wanted = groups | sutazai.platform.dashboards('grafana') -%}
+  {%- for name in wanted | sutazai.platform.obsolete_dashboards -%}
+  {%- set _ = files.append({'path': __grafana_dashboards ~ '/' ~ name, 'state': 'absent'}) -%}
+  {%- endfor -%}
+  {%- for file in wanted -%}
   {%- set _ = files.append({'path': __grafana_dashboards ~ '/' ~ file.name, 'content': file.content, 'group': 'grafana', 'mode': '0640'}) -%}
   {%- endfor -%}
   {{ files }}

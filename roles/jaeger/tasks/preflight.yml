@@ -23,6 +23,10 @@
       otherwise: >-
         jaeger_page_directory must contain index.html on the controller, but is {{ jaeger_page_directory }}. Correct the path, or leave it empty to use
         Jaeger's own UI.
+    - holds: "{{ jaeger_data_directory is not match('/(home|root|run/user)(/|$)') }}"
+      otherwise: >-
+        jaeger_data_directory must not be below /home, /root or /run/user, which systemd hides from the service,
+        but is {{ jaeger_data_directory }}.
   loop_control:
     label: "{{ 'passed' if item.holds else item.otherwise | truncate(60) }}"
   when: not item.holds

@@ -5,21 +5,21 @@
   block:
     - name: Wait until Jaeger lists the traced services
       ansible.builtin.uri:
-        url: "{{ __jaeger_url }}/api/services"
+        url: "{{ __jaeger_url }}/api/v3/services"
         ca_path: "{{ jaeger_tls_ca_file }}"
         use_proxy: false
         url_username: "{{ jaeger_user }}"
         url_password: "{{ jaeger_password }}"
         force_basic_auth: true
       register: __jaeger_state
-      until: __jaeger_state.json.data is defined
+      until: __jaeger_state.json is defined and __jaeger_state.status == 200
       retries: "{{ jaeger_wait_seconds }}"
       delay: 1
       no_log: true
 
     - name: Check that Jaeger rejects unauthenticated requests
       ansible.builtin.uri:
-        url: "{{ __jaeger_url }}/api/services"
+        url: "{{ __jaeger_url }}/api/v3/services"
         ca_path: "{{ jaeger_tls_ca_file }}"
         use_proxy: false
         status_code: [401]

@@ -21,8 +21,9 @@ from collections.abc import Callable
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
-WAIT_SECONDS = 300  # for a change; Consul adds up to a sixteenth
+WAIT_SECONDS = 60  # for a change; Consul adds up to a sixteenth
 PAUSE_SECONDS = 2  # between two looks, and after a failed one
+LEADER_SECONDS = 5
 #: The notes of a check that says which member leads: the others fail it all the time.
 NO_FAULT = "no fault"
 #: Somebody has taken the service out on purpose.
@@ -34,6 +35,9 @@ class Consul:
         self.url, self.token_file = url, token_file
         # The agent of this host, never through a proxy.
         self.opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        #: When each followed path was last read. Before the first read, the time counts from the start.
+        self.last_read: dict[str, float] = {}
+        self.leader_known = False
 
     def get(self, path: str, after: int = 0) -> tuple[Any, int]:
         """What is there, as soon as it is newer than `after`, and its number."""
@@ -47,12 +51,13 @@ class Consul:
     def follow(self, path: str, use: Callable[[Any], None]) -> None:
         """Gives `use` what is there, now and whenever it may have changed."""
         index, failed = 0, ""
+        self.last_read[path] = time.time()
         while True:
             try:
                 found, now = self.get(path, index)
                 index = now if now >= index else 0  # a restored registry begins anew
                 use(found)
-                failed = ""
+                failed, self.last_read[path] = "", time.time()
             except (
                 OSError,
                 ValueError,
@@ -67,6 +72,30 @@ class Consul:
                     )
                 index = 0
             time.sleep(PAUSE_SECONDS)
+
+    def poll_leader(self) -> None:
+        """This endpoint needs no token and has no blocking queries. Without a leader, it returns an empty string."""
+        while True:
+            try:
+                with self.opener.open(f"{self.url}/v1/status/leader", timeout=LEADER_SECONDS * 2) as response:
+                    self.leader_known = bool(json.load(response))
+            except (OSError, ValueError, http.client.HTTPException):
+                self.leader_known = False
+            time.sleep(LEADER_SECONDS)
+
+    def metrics(self) -> str:
+        lines = [
+            "# HELP sutazai_consul_last_read_timestamp_seconds Time of the last successful read of a Consul endpoint.",
+            "# TYPE sutazai_consul_last_read_timestamp_seconds gauge",
+            *(
+                f'sutazai_consul_last_read_timestamp_seconds{{endpoint="{path}"}} {seconds:.0f}'
+                for path, seconds in self.last_read.copy().items()
+            ),
+            "# HELP sutazai_consul_leader_known Whether the local Consul agent reports a leader.",
+            "# TYPE sutazai_consul_leader_known gauge",
+            f"sutazai_consul_leader_known {self.leader_known:d}",
+        ]
+        return "\n".join(lines) + "\n"
 
 
 def targets(instances: list[dict[str, Any]]) -> list[dict[str, Any]]:
@@ -178,7 +207,8 @@ def main() -> None:
     def keep_applications(checks: list[dict[str, Any]]) -> None:
         known["applications"] = healthy_instances(checks)
 
-    serve(address, lambda: known["checks"] and known["checks"] + known["applications"])
+    serve(address, lambda: known["checks"] and known["checks"] + known["applications"] + consul.metrics())
+    threading.Thread(target=consul.poll_leader, daemon=True).start()
     if "--applications" in options:
         threading.Thread(target=consul.follow, args=("health/state/any", keep_applications), daemon=True).start()
     threading.Thread(target=consul.follow, args=("health/state/critical", keep_checks), daemon=True).start()

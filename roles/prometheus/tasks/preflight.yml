@@ -23,6 +23,10 @@
       otherwise: >-
         prometheus_retention_max_bytes must not exceed 90% of the file system of {{ prometheus_data_directory }} ({{ __prometheus_disk_bytes }} bytes),
         but is {{ prometheus_retention_max_bytes }}. Lower it, or use a larger disk.
+    - holds: "{{ prometheus_data_directory is not match('/(home|root|run/user)(/|$)') }}"
+      otherwise: >-
+        prometheus_data_directory must not be below /home, /root or /run/user, which systemd hides from the service,
+        but is {{ prometheus_data_directory }}.
   loop_control:
     label: "{{ 'passed' if item.holds else item.otherwise | truncate(60) }}"
   when: not item.holds

@@ -125,15 +125,17 @@ __prometheus_jobs:
       - {target_label: job, replacement: queues}
       - {target_label: __metrics_path__, replacement: /metrics/detailed}
 
-__prometheus_rules: [hosts, consul, rabbitmq, redis, redis_replicas, postgresql, postgresql_replicas, edge, models, autoscaler, tracing, migration, neo4j]
+__prometheus_rules: [hosts, consul, rabbitmq, redis, redis_replicas, postgresql, postgresql_replicas, edge, availability, agents, models, autoscaler,
+                     monitoring, tracing, migration, neo4j]
 # A group of one host has no replica to miss, so its file <group>_replicas is empty. The inventory decides: metrics would also omit lost hosts.
 __prometheus_rule_files: >-
   {%- set files = [] -%}
   {%- for name in __prometheus_rules + (['applications'] if applications | default([]) else [])
       + (['offsite'] if platform_backup_bucket | default('') else []) -%}
   {%- set single = name.endswith('_replicas') and groups[name.removesuffix('_replicas')] | default([]) | length == 1 -%}
+  {%- set unused = name == 'agents' and not groups['agents'] | default([]) -%}
   {%- set _ = files.append({'path': __prometheus_rules_directory ~ '/' ~ name ~ '.yml',
-      'content': 'groups: []' if single else lookup('ansible.builtin.file', 'rules/' ~ name ~ '.yml'),
+      'content': 'groups: []' if single or unused else lookup('ansible.builtin.file', 'rules/' ~ name ~ '.yml'),
       'validate': 'promtool check rules %s'}) -%}
   {%- endfor -%}
   {{ files }}
@@ -148,6 +150,7 @@ __prometheus_secret_files:
     validate: promtool check web-config %s
 __prometheus_files: >-
   {{ [{'path': __prometheus_rules_directory, 'state': 'directory', 'mode': '0755'},
+      {'path': prometheus_data_directory, 'state': 'directory', 'owner': 'prometheus', 'group': 'prometheus', 'mode': '0750'},
       {'path': __prometheus_targets_program | dirname, 'state': 'directory', 'mode': '0755'},
       {'path': __prometheus_targets_program, 'content': lookup('ansible.builtin.file', 'consul_targets.py'), 'mode': '0755'},
       {'path': __prometheus_targets_unit, 'content': lookup('sutazai.platform.template', 'targets.service.j2')}] + __prometheus_rule_files

@@ -23,6 +23,10 @@
         {{ (__victoriametrics_needed_bytes | int / 1073741824) | round(1) }} GiB for {{ groups['all'] | length }} hosts, but the file system of
         {{ victoriametrics_data_directory }} has {{ (__victoriametrics_disk_bytes | int / 1073741824) | round(1) }} GiB. Shorten the retention, or use a
         larger disk.
+    - holds: "{{ victoriametrics_data_directory is not match('/(home|root|run/user)(/|$)') }}"
+      otherwise: >-
+        victoriametrics_data_directory must not be below /home, /root or /run/user, which systemd hides from the service,
+        but is {{ victoriametrics_data_directory }}.
   loop_control:
     label: "{{ 'passed' if item.holds else item.otherwise | truncate(60) }}"
   when: not item.holds

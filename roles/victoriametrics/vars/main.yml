@@ -14,7 +14,11 @@ __victoriametrics_keys: [delete, snapshot, forceMerge, forceFlush, reload, searc
 __victoriametrics_files: "{{ __victoriametrics_own_files + __victoriametrics_dashboard_files }}"
 __victoriametrics_dashboard_files: >-
   {%- set files = [] -%}
-  {%- for file in groups | sutazai.platform.dashboards('victoriametrics') -%}
+  {%- set wanted = groups | sutazai.platform.dashboards('victoriametrics') -%}
+  {%- for name in wanted | sutazai.platform.obsolete_dashboards -%}
+  {%- set _ = files.append({'path': __victoriametrics_dashboards ~ '/' ~ name, 'state': 'absent'}) -%}
+  {%- endfor -%}
+  {%- for file in wanted -%}
   {%- set _ = files.append({'path': __victoriametrics_dashboards ~ '/' ~ file.name, 'content': file.content, 'mode': '0644'}) -%}
   {%- endfor -%}
   {{ files }}

@@ -37,10 +37,10 @@ tests:
       - {series: 'redis_memory_used_bytes{job="redis",host="redis-1"}', values: 80x30}
       - {series: 'redis_memory_max_bytes{job="redis",host="redis-1"}', values: 100x30}
       # Each load balancer has its own view.
-      - {series: 'haproxy_backend_active_servers{job="haproxy",host="lb-1",proxy="gateways"}', values: 2x5 0x10 2x15}
-      - {series: 'haproxy_backend_active_servers{job="haproxy",host="lb-2",proxy="gateways"}', values: 1x30}
-      - {series: 'haproxy_backend_http_responses_total{job="haproxy",host="lb-1",proxy="gateways",code="2xx"}', values: 0+1000x30}
-      - {series: 'haproxy_backend_http_responses_total{job="haproxy",host="lb-1",proxy="gateways",code="5xx"}', values: 0+10x30}
+      - {series: 'haproxy_backend_active_servers{job="edge",host="lb-1",proxy="gateways"}', values: 2x5 0x10 2x15}
+      - {series: 'haproxy_backend_active_servers{job="edge",host="lb-2",proxy="gateways"}', values: 1x30}
+      - {series: 'haproxy_backend_http_responses_total{job="edge",host="lb-1",proxy="gateways",code="2xx"}', values: 0+1000x30}
+      - {series: 'haproxy_backend_http_responses_total{job="edge",host="lb-1",proxy="gateways",code="5xx"}', values: 0+10x30}
       # Jaeger restarts.
       - {series: 'otelcol_exporter_queue_size{host="m-1",exporter="j"}', values: 0x5 20x3 0x20}
       - {series: 'otelcol_exporter_queue_capacity{host="m-1",exporter="j"}', values: 100x30}
@@ -125,8 +125,8 @@ tests:
       - {series: 'rabbitmq_alarms_memory_used_watermark{host="rabbitmq-1"}', values: 0x5 1x1 0x30}
       - {series: 'rabbitmq_detailed_queue_messages_ready{vhost="/",queue="work",host="rabbitmq-1"}', values: 0x5 5000x30}
     alert_rule_test:
-      - {eval_time: 50s, alertname: RabbitMQHasNoMajority}
-      - eval_time: 60s
+      - {eval_time: 80s, alertname: RabbitMQHasNoMajority}
+      - eval_time: 90s
         alertname: RabbitMQHasNoMajority
         exp_alerts:
           - exp_labels: {severity: critical, job: rabbitmq}
@@ -177,10 +177,10 @@ tests:
   - name: the gateways die, then the workers
     interval: 10s
     input_series:
-      - {series: 'haproxy_backend_active_servers{job="haproxy",host="lb-1",proxy="gateways"}', values: 2x5 0x30}
-      - {series: 'haproxy_backend_active_servers{job="haproxy",host="lb-2",proxy="gateways"}', values: 2x5 0x30}
-      - {series: 'haproxy_backend_http_responses_total{job="haproxy",host="lb-1",proxy="gateways",code="2xx"}', values: 0+90x30}
-      - {series: 'haproxy_backend_http_responses_total{job="haproxy",host="lb-1",proxy="gateways",code="5xx"}', values: 0+10x30}
+      - {series: 'haproxy_backend_active_servers{job="edge",host="lb-1",proxy="gateways"}', values: 2x5 0x30}
+      - {series: 'haproxy_backend_active_servers{job="edge",host="lb-2",proxy="gateways"}', values: 2x5 0x30}
+      - {series: 'haproxy_backend_http_responses_total{job="edge",host="lb-1",proxy="gateways",code="2xx"}', values: 0+90x30}
+      - {series: 'haproxy_backend_http_responses_total{job="edge",host="lb-1",proxy="gateways",code="5xx"}', values: 0+10x30}
       - {series: 'rabbitmq_detailed_queue_messages_ready{vhost="/",queue="work",host="rabbitmq-1"}', values: 0x5 7x30}
       - {series: 'rabbitmq_detailed_queue_consumers{vhost="/",queue="work",host="rabbitmq-2"}', values: 2x5 0x30}
       - {series: 'rabbitmq_detailed_queue_messages_ready{vhost="app-shop",queue="work",host="rabbitmq-1"}', values: 7x35}
@@ -192,12 +192,12 @@ tests:
       - eval_time: 80s
         alertname: NoGateway
         exp_alerts:
-          - exp_labels: {severity: critical, job: haproxy}
+          - exp_labels: {severity: critical, job: edge}
             exp_annotations: {summary: "The load balancers have no healthy gateway, so all requests fail.", runbook: docs/alerts.md#nogateway}
       - eval_time: 3m
         alertname: RequestsFail
         exp_alerts:
-          - exp_labels: {severity: critical, job: haproxy}
+          - exp_labels: {severity: critical, job: edge}
             exp_annotations: {summary: "10% of requests at the load balancers fail with a 5xx error.", runbook: docs/alerts.md#requestsfail}
       - eval_time: 3m
         alertname: NobodyWorks

@@ -74,3 +74,19 @@ def test_wrong_settings_are_refused():
     )
     for variables in (*wrong, {"grafana_metrics_url": "http://plain"}):
         assert errors(Role("grafana", INVENTORY, **variables))
+
+
+def test_a_value_with_a_comment_character_is_quoted():
+    text = files(grafana_settings={"smtp": {"password": "abc#def;ghi"}})["/etc/grafana/grafana.ini"]["content"]
+    assert 'password = """abc#def;ghi"""' in text.splitlines()
+
+
+def test_settings_that_grafana_would_misread_are_refused():
+    settings = {"auth": {"ldap": {"enabled": True}}, "auth.generic_oauth": {"scopes": ["openid"]}}
+    (error,) = errors(Role("grafana", INVENTORY, grafana_settings=settings))
+    assert "auth.ldap, auth.generic_oauth.scopes" in error
+
+
+def test_another_version_needs_its_url():
+    (error,) = errors(Role("grafana", INVENTORY, grafana_version="13.4.0"))
+    assert "must name version 13.4.0" in error

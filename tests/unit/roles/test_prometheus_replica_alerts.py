@@ -15,10 +15,14 @@ def alerts(**groups: list[str]) -> set[str]:
     rules = [
         rule for file in files for group in yaml.safe_load(str(file["content"]))["groups"] for rule in group["rules"]
     ]
-    return {rule["alert"] for rule in rules}
+    return {rule["alert"] for rule in rules if "alert" in rule}
 
 
 @pytest.mark.parametrize("group", ALERTS)
 def test_a_group_of_one_host_loses_only_its_replica_alert(group: str) -> None:
     replicated = {name: ["a", "b", "c"] for name in ALERTS}
     assert alerts(**replicated) - alerts(**{**replicated, group: ["a"]}) == {ALERTS[group]}
+
+
+def test_a_platform_without_agent_hosts_misses_no_agent() -> None:
+    assert alerts(agents=["a"]) - alerts() == {"NoAgent"}

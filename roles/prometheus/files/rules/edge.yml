@@ -8,13 +8,21 @@ groups:
         annotations:
           summary: The load balancers have no healthy gateway, so all requests fail.
           runbook: docs/alerts.md#nogateway
+      # 150 seconds hold two samples at every permitted scrape interval. The floor is on the errors, so low traffic does not hide an outage.
       - alert: RequestsFail
         expr: >-
-          sum by (job) (rate(haproxy_backend_http_responses_total{code="5xx"}[1m]))
-          / (sum by (job) (rate(haproxy_backend_http_responses_total[1m])) > 1) > 0.05
+          (sum by (job) (increase(haproxy_backend_http_responses_total{job="edge",code="5xx"}[150s])) >= 10)
+          / sum by (job) (increase(haproxy_backend_http_responses_total{job="edge"}[150s])) > 0.05
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: >-
             {{ $value | humanizePercentage }} of requests at the load balancers fail with a 5xx error.
           runbook: docs/alerts.md#requestsfail
+      - alert: VirtualAddressNotHeld
+        expr: max(node_systemd_unit_state{name="keepalived.service",state="active"}) == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: keepalived runs on no load balancer, so no host holds the virtual IP address.
+          runbook: docs/alerts.md#virtualaddressnotheld

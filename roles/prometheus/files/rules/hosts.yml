@@ -17,7 +17,7 @@ groups:
           summary: Host {{ $labels.host }} is unreachable.
           runbook: docs/alerts.md#hostdown
       - alert: ComponentDown
-        expr: up{job!~"queues|units|ai-agent"} == 0 and on (host) up{job!="units"} == 1
+        expr: up{job!~"queues|units|ai-agent",host!=""} == 0 and on (host) up{job!="units"} == 1
         for: 20s
         labels: {severity: critical}
         annotations:
@@ -32,13 +32,14 @@ groups:
         annotations:
           summary: The agent at {{ $labels.instance }} on {{ $labels.host }} is down and has not been replaced.
           runbook: docs/alerts.md#agentdown
-      # What can't be asked for metrics, or answers Prometheus but not its clients. Daemons that systemd starts again need no one.
-      # Only the last scrape counts: a Prometheus that was restarted takes what failed before for true, for five minutes.
+      # HostDown and ComponentDown cover a dead host and a service whose own scrape fails.
+      # Only the last scrape counts, because a restarted Prometheus returns older samples for five minutes.
       - alert: ServiceFails
         expr: >-
           max by (host, service) (sutazai_failing_checks
           unless timestamp(sutazai_failing_checks) < on (job) group_left () timestamp(up{job="checks"})) > 0
-          unless on (host) up{job!~"queues|units"} == 0
+          unless on (host) up{job="consul"} == 0
+          unless on (host, service) label_replace(up == 0, "service", "$1", "job", "(.*)")
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -53,9 +54,9 @@ groups:
         annotations:
           summary: Prometheus on {{ $labels.host }} discovers no services in Consul, so no services are monitored.
           runbook: docs/alerts.md#noservicesfound
-      # All daemons of a host show this certificate. 0 means that the agent doesn't know yet.
+      # All services of a host use this certificate. The value is 0 until the agent has read it, and negative after the expiry.
       - alert: CertificateExpires
-        expr: consul_agent_tls_cert_expiry > 0 and consul_agent_tls_cert_expiry < 14 * 86400
+        expr: consul_agent_tls_cert_expiry != 0 < 14 * 86400
         labels: {severity: warning}
         annotations:
           summary: The TLS certificate of {{ $labels.host }} expires in {{ $value | humanizeDuration }}.
@@ -79,6 +80,7 @@ groups:
       - alert: DiskFillsUp
         expr: >-
           node_filesystem_avail_bytes{fstype!~"tmpfs|ramfs|overlay|squashfs"} / node_filesystem_size_bytes < 0.1
+          unless node_filesystem_readonly == 1
           or (predict_linear(node_filesystem_avail_bytes{fstype!~"tmpfs|ramfs|overlay|squashfs"}[1h], 6 * 3600) < 0
           and node_filesystem_avail_bytes / node_filesystem_size_bytes < 0.3)
         for: 5m
@@ -94,3 +96,52 @@ groups:
           summary: >-
             {{ $labels.host }} has less than 5% of its memory available.
           runbook: docs/alerts.md#memoryrunsout
+      - alert: CertificateExpiryCritical
+        expr: consul_agent_tls_cert_expiry != 0 < 3 * 86400
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The TLS certificate of {{ $labels.host }} has expired or expires within 3 days.
+          runbook: docs/alerts.md#certificateexpirycritical
+      # A job of prometheus_extra_jobs may have no label host.
+      - alert: TargetDown
+        expr: up{host=""} == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Prometheus cannot scrape {{ $labels.instance }} of the job {{ $labels.job }}.
+          runbook: docs/alerts.md#targetdown
+      - alert: NodeFilesystemAlmostOutOfSpace
+        expr: >-
+          node_filesystem_avail_bytes{fstype!~"tmpfs|ramfs|overlay|squashfs"} / node_filesystem_size_bytes < 0.03
+          unless node_filesystem_readonly == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The file system {{ $labels.mountpoint }} on {{ $labels.host }} is over 97% full.
+          runbook: docs/alerts.md#nodefilesystemalmostoutofspace
+      # Btrfs reports 0 inodes.
+      - alert: NodeFilesystemAlmostOutOfFiles
+        expr: >-
+          node_filesystem_files_free{fstype!~"tmpfs|ramfs|overlay|squashfs"} / (node_filesystem_files > 0) < 0.03
+          unless node_filesystem_readonly == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The file system {{ $labels.mountpoint }} on {{ $labels.host }} has used over 97% of its inodes.
+          runbook: docs/alerts.md#nodefilesystemalmostoutoffiles
+      - alert: NodeFilesystemBecameReadOnly
+        expr: node_filesystem_readonly{fstype!~"tmpfs|ramfs|overlay|squashfs"} == 1 and min_over_time(node_filesystem_readonly[1d]) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The file system {{ $labels.mountpoint }} on {{ $labels.host }} has become read-only.
+          runbook: docs/alerts.md#nodefilesystembecamereadonly
+      # The kernel's own offset is 0 on a host without NTP. A slow scrape adds up to 5 seconds.
+      - alert: NodeClockSkewDetected
+        expr: abs(node_time_seconds - timestamp(node_time_seconds)) > 10
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The clock of {{ $labels.host }} differs from the clock of Prometheus by more than 10 seconds.
+          runbook: docs/alerts.md#nodeclockskewdetected

@@ -8,11 +8,11 @@ groups:
         annotations:
           summary: Every model server has had queued requests for 10 minutes.
           runbook: docs/alerts.md#modelsarefull
-      # Some requests, or a single one would be all of them.
+      # The floor is on the errors, because a model server may get only a few requests a minute.
       - alert: AnswersFail
         expr: >-
-          sum by (job, host) (rate(haproxy_backend_http_responses_total{job=~"ollama|llama-server|chroma",code="5xx"}[5m]))
-          / (sum by (job, host) (rate(haproxy_backend_http_responses_total{job=~"ollama|llama-server|chroma"}[5m])) > 0.1) > 0.05
+          (sum by (job, host) (increase(haproxy_backend_http_responses_total{job=~"ollama|llama-server|chroma",code="5xx"}[5m])) >= 5)
+          / sum by (job, host) (increase(haproxy_backend_http_responses_total{job=~"ollama|llama-server|chroma"}[5m])) > 0.05
         for: 1m
         labels: {severity: warning}
         annotations:

@@ -1,9 +1,11 @@
 groups:
   - name: postgresql
     rules:
-      # A failover takes 20 s.
+      # A failover takes 20 s. If a scrape fails while the other members see the leader lock held, the leader may only be slow.
       - alert: PostgreSQLHasNoLeader
-        expr: max by (scope) (patroni_primary) == 0 unless on (scope) max by (scope) (patroni_standby_leader) == 1
+        expr: >-
+          max by (scope) (patroni_primary) == 0 unless on (scope) max by (scope) (patroni_standby_leader) == 1
+          unless on (scope) (max by (scope) (patroni_cluster_unlocked) == 0 and on () up{job="postgresql"} == 0)
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -19,3 +21,10 @@ groups:
         annotations:
           summary: PostgreSQL replica {{ $labels.name }} has a replication lag of {{ $value | humanize1024 }}B.
           runbook: docs/alerts.md#postgresqlreplicalags
+      - alert: PostgreSQLUnreachable
+        expr: max by (job) (up{job="postgresql"}) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No Patroni member responds to Prometheus.
+          runbook: docs/alerts.md#postgresqlunreachable

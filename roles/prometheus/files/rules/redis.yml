@@ -16,3 +16,10 @@ groups:
         annotations:
           summary: Redis on {{ $labels.host }} is using {{ $value | humanizePercentage }} of maxmemory.
           runbook: docs/alerts.md#redismemoryfull
+      - alert: RedisUnreachable
+        expr: max by (job) (up{job="redis"}) == 0 or max by (job) (redis_up{job="redis"}) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No Redis server responds to Prometheus.
+          runbook: docs/alerts.md#redisunreachable

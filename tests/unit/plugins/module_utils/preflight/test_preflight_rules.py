@@ -265,6 +265,26 @@ def test_a_service_that_listens_at_another_port_than_who_asks_it_by_name_knows(v
     assert bool(pairs.services(found)) is refused
 
 
+@pytest.mark.parametrize(
+    ("stores", "values", "named"),
+    [
+        (["10.0.0.9:8428"], {}, []),
+        (["10.0.0.9:8428"], {"victoriametrics_user": "viewer"}, ["prometheus_store_user"]),
+        (["10.0.0.9:8428"], {"victoriametrics_password": "another secret"}, ["prometheus_store_password"]),
+        (["10.0.0.91:8428"], {"victoriametrics_user": "viewer"}, []),
+    ],
+)
+def test_prometheus_needs_the_credentials_of_victoriametrics(stores, values, named):
+    sent = {"prometheus_store_user": "operator", "prometheus_store_password": "one secret"}
+    found = inventory("monitoring", "prometheus", prometheus_stores=stores, **sent)
+    same = {"victoriametrics_user": "operator", "victoriametrics_password": "one secret"}
+    found.hosts["other"] = Host("other", ("victoriametrics",), values={"platform_address": "10.0.0.9"} | same | values)
+    found.groups["victoriametrics"] = ["other"]
+    problems = pairs.remote_write(found)
+    assert [name for name in sent if f"{name} differs" in str(problems)] == named
+    assert "secret" not in str(problems)
+
+
 def test_every_default_that_has_another_roles_port_is_compared():
     found = {
         name

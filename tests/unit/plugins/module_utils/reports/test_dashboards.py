@@ -7,7 +7,7 @@ import subprocess
 import pytest
 import yaml
 from ansible_collections.sutazai.platform.plugins.module_utils.reports.dashboard_contents import DASHBOARDS
-from ansible_collections.sutazai.platform.plugins.module_utils.reports.dashboards import dashboards
+from ansible_collections.sutazai.platform.plugins.module_utils.reports.dashboards import dashboards, obsolete_dashboards
 from ansible_collections.sutazai.platform.plugins.module_utils.reports.panels import WHOLE
 
 ALL = {
@@ -39,6 +39,16 @@ def test_files_are_in_the_order_in_which_they_are_shown():
     names = [file["name"] for file in dashboards(ALL, "victoriametrics")]
     assert names == sorted(names)
     assert names[0] == "00-overview.json"
+
+
+def test_a_changed_inventory_leaves_no_duplicate():
+    whole, few = dashboards(ALL, "grafana"), dashboards({**ALL, "ollama": [], "redis": []}, "grafana")
+    assert {file["name"] for file in few} < {file["name"] for file in whole}
+    released = {f"{number:02}{file['name'][2:]}" for number, file in enumerate(few)}
+    for wanted in (whole, few):
+        names = {file["name"] for file in wanted}
+        on_host = names | released | {file["name"] for file in whole} | {"03-own.json"}
+        assert on_host - set(obsolete_dashboards(wanted)) == names | {"03-own.json"}
 
 
 def test_grafana_shows_the_same_and_no_panel_covers_another():
