@@ -10,8 +10,10 @@ __alertmanager_peers: >-
   {%- set address = hostvars[host].platform_address %} --cluster.peer={{ '[' ~ address ~ ']' if ':' in address else address }}:{{ alertmanager_cluster_port -}}
   {%- endfor -%}
 __alertmanager_routed_receivers: "{{ alertmanager_routes | map(attribute='receivers') | flatten(levels=1) }}"
+# An entry with several keys has an error message of its own.
 __alertmanager_used_integrations: >-
-  {{ (alertmanager_receivers + [alertmanager_watchdog] + __alertmanager_routed_receivers) | select('mapping') | map('list') | flatten | unique | list }}
+  {{ (alertmanager_receivers + [alertmanager_watchdog] + __alertmanager_routed_receivers) | select('mapping') | map('list')
+     | rejectattr(1, 'defined') | flatten | unique | list }}
 # Debian 12 has Alertmanager 0.25, and Debian 13 has 0.28.
 __alertmanager_integrations: >-
   {{ ['discord', 'email', 'opsgenie', 'pagerduty', 'pushover', 'slack', 'sns', 'telegram', 'victorops', 'webex', 'webhook', 'wechat']

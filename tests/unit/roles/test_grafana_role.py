@@ -24,7 +24,8 @@ INVENTORY = {
 def files(**variables: object) -> dict:
     role = Role("grafana", INVENTORY, **variables)
     assert errors(role) == []
-    return by_path([*role.value("__grafana_files"), *role.value("__grafana_secret_files")])
+    managed = [*role.value("__grafana_files"), *role.value("__grafana_secret_files")]
+    return by_path([file for file in managed if file.get("state") != "absent"])
 
 
 def test_settings_are_of_grafana_and_of_the_operator():
