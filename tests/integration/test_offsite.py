@@ -83,7 +83,10 @@ def test_a_new_host_cannot_replace_the_backups_before_it_takes_over(bucket: Buck
     old.run("upload")
     new, before = Host(bucket, "redis", "held"), bucket.objects("held")
     redis_backup(new, redis_socket, "b")
+    new.run("fetch")
+    assert "timestamp" not in new.metrics()
     assert new.run("claim") == {"claim": "held"}
+    assert "configured_timestamp" in new.metrics()
     assert "earlier host" in new.run("upload", fails=True)["problem"]
     assert bucket.objects("held") == before
     assert "upload_timestamp" not in new.metrics()

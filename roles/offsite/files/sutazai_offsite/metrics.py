@@ -17,7 +17,8 @@ def publish(settings: Settings) -> None:
         for store in stores(settings):
             upload, drill = store.recorded("upload"), store.recorded("drill")
             values = {
-                "configured_timestamp_seconds": store.recorded("configured").get("time", 0),
+                # Absent while a rebuild only downloads, so that no alert fires.
+                "configured_timestamp_seconds": store.recorded("configured").get("time"),
                 "upload_interval_seconds": settings["interval_seconds"],
                 "upload_timestamp_seconds": upload.get("time"),
                 "backup_max_age_seconds": settings["max_age_seconds"],
