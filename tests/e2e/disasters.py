@@ -77,7 +77,7 @@ def test_the_platform_is_recovered_from_its_least_suitable_host():
         destroyed = time.monotonic()
     subprocess.run([sys.executable, "-m", "lab", "hosts"], cwd=CHECKOUT, env=os.environ | {"SIZE": "small"}, check=True)
     plan = refusal(*option)
-    print(*re.findall(r"^(?:\w+: .*\.|Other data:|  Lost: .*)$", plan, re.MULTILINE), sep="\n")
+    print(*re.findall(r"^[\d:]+   (\w+: .*\.|Other data:|  Lost: .*)$", plan, re.MULTILINE), sep="\n")
     assert f"Transactions that {survivor} had not received" in plan
 
     started = time.monotonic()

@@ -24,10 +24,10 @@ NEW_HOSTS = {"node-4": 104, "node-5": 105}
 GROWING_GROUPS = ("consul_servers", "redis", "load_balancers", "gateways", "fabio", "agents", "ollama")
 
 
-def play(name: str, *arguments: str) -> None:
+def play(name: str, *arguments: str, lab: settings.Settings = LAB) -> None:
     console = Console(LAB.directory, "under-load", 1)
     try:
-        converge.playbook(console, LAB, name, *arguments, failure=f"{name} failed; see {console.log_path}")
+        converge.playbook(console, lab, name, *arguments, failure=f"{name} failed; see {console.log_path}")
     except converge.LabError as error:
         pytest.fail("\n".join([error.problem, *error.tail]), pytrace=False)
 
