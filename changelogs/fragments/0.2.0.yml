@@ -100,6 +100,7 @@ security_fixes:
     keys and the tracing and monitoring passwords if others can read the journals.
   - A tarball that was built from a checkout contained its inventories and their secrets. Inventories, vaults and keys are no longer included.
 bugfixes:
+  - redis - a slow planned failover with Sentinel no longer lets the old master accept a write between two pauses.
   - prometheus - ``RequestsFail`` and ``AnswersFail`` fire at low traffic and at every scrape interval. ``CertificateExpires`` continues after the expiry.
   - prometheus - a failed scrape alone no longer counts as a lost leader, and a dead agent no longer hides ``ServiceFails`` on its host.
   - prometheus - ``RabbitMQStopsPublishers`` fires with both alarms, and ``NobodyWorks`` ignores Celery's delay queues.

@@ -141,6 +141,7 @@ class Connections(redis_nodes.Connections):
         period = world.sentinels[helper].options.get("down-after-milliseconds", "5000")
         pause = min(PAUSE_SECONDS, int(period) / 2000)
         stop = time.monotonic() + pause
+        renew = stop - pause / 2
         # Sentinels publish through the master, which counts as a write: longer, and they would take it for dead.
         self.call(old, "CLIENT", "PAUSE", round(pause * 1000), "WRITE")
         try:
@@ -153,11 +154,11 @@ class Connections(redis_nodes.Connections):
                 if new:
                     self._follow(old, new)
                     return new, ""
-                if time.monotonic() > stop:
-                    # As long as a promotion may still come, what the old master takes would be lost.
+                if time.monotonic() > renew:
+                    # The pause is renewed before it ends, because a write to the old master would be lost after a late promotion.
                     if not self._sentinel(sentinel_of(helper)).flags & CHANGING:
                         return "", "the sentinel aborted the failover before a replica was promoted."
-                    stop = time.monotonic() + pause
+                    renew = time.monotonic() + pause / 2
                     self.call(old, "CLIENT", "PAUSE", round(pause * 1000), "WRITE")
                 time.sleep(QUICK_SECONDS)
         except NodeError as error:
