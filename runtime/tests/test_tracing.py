@@ -38,6 +38,10 @@ def test_a_request_is_one_trace_from_the_agent_to_the_model(
     }
     for child, parent in (("publish", "POST /v1/tasks"), ("work", "publish"), ("model", "work"), ("redis", "work")):
         assert spans[child][1].parent_span_id == spans[parent][1].span_id, child
+    assert {each.key for each in spans["model"][1].attributes} >= {
+        "gen_ai.usage.input_tokens",
+        "gen_ai.usage.output_tokens",
+    }
     log = next(tmp_path.glob("worker-*.log")).read_text()
     assert f"trace={trace}" in log
 

@@ -179,6 +179,7 @@ __agent_history_environment:
   SUTAZAI_HISTORY_PASSWORD_FILE: /run/secrets/history.password
   SUTAZAI_HISTORY_CA_FILE: /etc/sutazai/pki/ca.crt
 __agent_tracing_environment:
+  OTEL_RESOURCE_ATTRIBUTES: "host.name={{ '{{' }}.Node.Hostname}}" # a template of the Swarm
   SUTAZAI_TRACING_URL: "{{ agent_tracing_urls | join(',') }}"
   SUTAZAI_TRACING_CA_FILE: /etc/sutazai/pki/ca.crt
 __agent_tracing_login:

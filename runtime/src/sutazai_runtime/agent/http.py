@@ -38,7 +38,7 @@ PROBLEM = "application/problem+json"
 # An agent that is about to go, or overloaded, is one of many: another one may answer at once.
 RETRY_AFTER_SECONDS = "1"
 TRACE_ID = "x-trace-id"
-BUCKETS = (0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60)
+BUCKETS = (0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 120, 300, 600)
 
 log = logging.getLogger(__name__)
 

@@ -67,6 +67,10 @@ def answered(
 ) -> dict[str, Any]:
     with tracing.part("model", backend=backend.name):
         found = request.ask(backend, tell)
+        counts = found.get("usage") or {}
+        tokens = model_call.current().tokens or (counts.get("prompt_tokens"), counts.get("completion_tokens"))
+        named = zip(("gen_ai.usage.input_tokens", "gen_ai.usage.output_tokens"), tokens, strict=True)
+        tracing.annotate({name: count for name, count in named if count is not None})
     return {
         "status": "done",
         **found,

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import base64
 import logging
+import socket
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
@@ -78,9 +79,9 @@ def start(service: str, settings: TracingSettings) -> None:
     from opentelemetry.sdk.trace.export import BatchSpanProcessor
     from opentelemetry.sdk.trace.sampling import ParentBasedTraceIdRatio
 
-    provider = TracerProvider(
-        resource=Resource.create({"service.name": service}), sampler=ParentBasedTraceIdRatio(settings.share)
-    )
+    # A container has a host name of its own, so OTEL_RESOURCE_ATTRIBUTES takes precedence.
+    resource = Resource({"host.name": socket.gethostname()}).merge(Resource.create({"service.name": service}))
+    provider = TracerProvider(resource=resource, sampler=ParentBasedTraceIdRatio(settings.share))
     provider.add_span_processor(BatchSpanProcessor(sender, schedule_delay_millis=SEND_AFTER_MILLISECONDS))
     trace.set_tracer_provider(provider)
 
@@ -140,6 +141,11 @@ def part(name: str, **attributes: str) -> Iterator[None]:
         return
     with span(name, SpanKind.CLIENT, None, **attributes):
         yield
+
+
+def annotate(attributes: Mapping[str, str | int]) -> None:
+    """Adds attributes to the current span."""
+    trace.get_current_span().set_attributes(attributes)
 
 
 def name_in_logs() -> None:

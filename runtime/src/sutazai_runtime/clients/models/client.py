@@ -116,6 +116,7 @@ class ModelClient:
             )
             with contextlib.ExitStack() as attempt:
                 attempt.enter_context(self._servers.asking(address))
+                tracing.annotate({"server.address": address, "gen_ai.request.model": str(body.get("model", ""))})
                 try:
                     answer = api.send(request, stream=True)
                 except httpx.ReadTimeout:
