@@ -15,12 +15,13 @@ SUITES = {
     "faults": "each host killed in turn under load, and a rolling restart of every component",
     "growth": "growth from 3 to 5 hosts under load",
     "manual": "the tutorial and the manual's other shell examples, on the three-host lab",
+    "servers": "the longest tests with servers on loopback: scaling of the clusters, and migrations",
     "trial": "the one-host trial, with Ansible's own strategy and default settings",
     "upgrade": "an upgrade from the released commit under load",
     "variants": "three Molecule scenarios, and the newest Ansible",
 }
 #: Those that a commit selects from. The others run by name, and in `make test-all`.
-ROTATING = ("clusters", "failover", "manual", "trial", "variants")
+ROTATING = ("manual", "servers", "trial", "variants")
 #: Applied to the three-host lab. Its second run of site fails if one of them is missing from the output.
 EVERY_RUN = frozenset(
     {
@@ -28,12 +29,12 @@ EVERY_RUN = frozenset(
         *("docker", "envoy_gateway", "exporter", "fabio", "guard", "haproxy", "keepalived", "ollama", "patroni"),
         *("pgbackrest", "pgbouncer", "pki", "prometheus", "rabbitmq", "redis", "registrar", "registry", "runtime"),
         *("swarm", "firewall", "applications", "application_network", "application_postgresql", "application_proxy"),
-        "application_redis",
+        *("application_redis", "log_shipper", "victorialogs"),
     }
 )
 #: Applied to one host of the three-host lab in every run, by their end-to-end tests.
 BY_A_TEST = frozenset({"llama_server"})
-IN_ROTATION = {"envoy": "variants", "failover": "failover"}
+IN_ROTATION = {"envoy": "variants"}
 FULL_LAB = "lab only: `make lab SIZE=full`"
 NO_SERVER = (
     "**never run with the real server in CI or the lab**; only the generated configuration and the tasks are tested"
@@ -41,6 +42,7 @@ NO_SERVER = (
 #: Roles that CI doesn't apply, and where they are tested.
 NEVER = {
     "chroma": FULL_LAB,
+    "failover": "lab only: `make test SUITE=failover`",
     "flower": "lab only: `make molecule`",
     "jaeger": FULL_LAB,
     "neo4j": FULL_LAB,

@@ -25,6 +25,11 @@ WITH_ITS_BROKER = "tests/integration/test_rabbitmq_modules.py"
 TALK_TO_THE_LAB = [WITH_ITS_DATABASE, WITH_ITS_BROKER]
 MANUAL = "tests/e2e/manual.py"
 STOPS_MEMBERS = "tests/integration/test_missing_member.py"
+#: The slow suite `servers`.
+LONGEST = [
+    f"tests/integration/test_{name}.py"
+    for name in ("rabbitmq_scaling", "migration", "redis_scaling", "consul_scaling", "migration_postgresql_changes")
+]
 
 
 def tracked(*patterns: str) -> list[str]:
@@ -246,10 +251,14 @@ def integration_broker() -> list[Step]:
 
 
 def integration_alone() -> list[Step]:
-    others = [f"--ignore={path}" for path in (*TALK_TO_THE_LAB, STOPS_MEMBERS)]
+    others = [f"--ignore={path}" for path in (*TALK_TO_THE_LAB, STOPS_MEMBERS, *LONGEST)]
     return [
         pytest("modules against own servers", "-n", "4", "tests/integration", *others, *extra(), environment=servers())
     ]
+
+
+def integration_longest() -> list[Step]:
+    return [pytest("scaling and migrations with own servers", "-n", "3", *LONGEST, *extra(), environment=servers())]
 
 
 def molecule_stage(ci: bool = False) -> list[Step]:
@@ -302,6 +311,7 @@ def lanes(suites: Collection[str]) -> list[list[Part]]:
             *([Part("e2e", disasters)] if "disasters" in suites else []),
             *([Part("e2e", growth)] if "growth" in suites else []),
             Part("e2e", no_hosts),
+            *([Part("integration", integration_longest)] if "servers" in suites else []),
             *([Part("molecule", lambda: molecule_stage(ci=True))] if variants else []),
             *([Part("trial", trial), Part("trial", no_hosts)] if "trial" in suites else []),
             *([Part("clusters", lambda: clusters(large)), Part("clusters", no_hosts)] if large else []),
