@@ -59,6 +59,7 @@ nav:
       - audit.md
       - erasure.md
       - monitoring.md
+      - logs.md
       - alerts.md
       - failover-tests.md
       - troubleshooting.md

@@ -577,8 +577,8 @@ components:
     groups: [monitoring]
     alone: true
     speaks: each
-    certificate_names: [prometheus]
-    connect: "https://prometheus.service.consul:9090"
+    certificate_names: [prometheus, alertmanager]
+    connect: "https://{address}:9090/user/"
     credentials: operator, prometheus_password
     roles:
       prometheus:
@@ -586,7 +586,8 @@ components:
         cpus: 0.1
         ports:
           - {held_by: [prometheus], ports: [prometheus_port], purpose: queries, sources: [monitoring, grafana, operators], tls: true, auth: password}
-        units: [prometheus, prometheus-targets]
+          - {held_by: [prometheus-blac], ports: [9115], purpose: probes of the API, sources: [monitoring], tls: true, auth: host certificate}
+        units: [prometheus, prometheus-targets, prometheus-blackbox-exporter]
         metrics: [prometheus]
         packages: [prometheus]
       alertmanager:
@@ -605,7 +606,9 @@ components:
         memory_mb: 16
         ports:
           - {held_by: [prometheus-node], ports: [exporter_port], purpose: metrics, sources: [monitoring], tls: true, auth: host certificate}
-        units: [prometheus-node-exporter]
+          - {held_by: [prometheus-post], ports: [9187], group: postgresql,
+             purpose: PostgreSQL's statistics, sources: [monitoring], tls: true, auth: host certificate}
+        units: [prometheus-node-exporter, sutazai-host-metrics, prometheus-postgres-exporter]
         metrics: [hosts, units]
         packages: [prometheus-node-exporter]
 
@@ -671,6 +674,31 @@ components:
              purpose: spans, sources: [gateways, swarm_managers, agents, monitoring, agent_containers], tls: true, auth: password}
         units: [otel-collector, sutazai-guard-otel-collector]
         metrics: [otel-collector]
+
+  - name: logs
+    title: Logs
+    groups: [logs]
+    alone: true
+    speaks: each
+    certificate_names: [victorialogs]
+    connect: "https://{address}:9428/select/vmui/"
+    credentials: operator, prometheus_password
+    roles:
+      victorialogs:
+        memory_mb: 192
+        memory_set_by: [victorialogs_cache_bytes]
+        ports:
+          - {held_by: [haproxy], ports: [victorialogs_port],
+             purpose: logs and web interface, sources: [all, operators], tls: true, auth: host certificate to write and password to read}
+          - {held_by: [victoria-logs], ports: [19428]}
+        units: [victorialogs, sutazai-guard-victorialogs]
+        metrics: [victorialogs]
+      log_shipper:
+        groups: [all]
+        only_with: logs
+        # Its 30 MB are part of base's. A weight of its own would resize the data stores of existing platforms.
+        units: [sutazai-log-shipper, rsyslog]
+        packages: ["rsyslog*"]
 
   - name: offsite
     title: Off-site backups

@@ -1,12 +1,25 @@
 ---
-# Deploys the node exporters, Prometheus and Alertmanager (group monitoring), VictoriaMetrics and Grafana (groups of the same names), and tracing
-# (group tracing). Every group is optional. The exporters come first, so that Prometheus does not raise alerts about missing metrics.
+# Deploys the node exporters, Prometheus and Alertmanager (group monitoring), VictoriaMetrics and Grafana (groups of the same names), central logs
+# (group logs) and tracing (group tracing). Every group is optional. The exporters come first, so that Prometheus raises no alert about them.
 - name: Install the node exporter on every host
   hosts: "{{ groups['all'] if groups['monitoring'] | default([]) else [] }}"
   become: true
   gather_subset: [min, network, hardware, virtual]
   roles:
     - role: sutazai.platform.exporter
+      tags: [observability, monitoring, exporter]
+
+- name: Install the PostgreSQL exporter
+  hosts: "{{ groups['postgresql'] | default([]) if groups['monitoring'] | default([]) else [] }}"
+  become: true
+  gather_facts: false
+  roles:
+    - role: sutazai.platform.exporter
+      exporter_of: postgresql
+      exporter_port: 9187 # the inventory's exporter_port is that of the node exporter
+      exporter_url: >-
+        host=/var/run/postgresql port={{ patroni_postgresql_port | default(platform_postgresql_port) | default(5432) }} user=sutazai_metrics
+        dbname=postgres sslmode=disable
       tags: [observability, monitoring, exporter]
 
 - name: Install Alertmanager and Prometheus
@@ -41,6 +54,32 @@
 - name: Deploy Grafana
   ansible.builtin.import_playbook: parts/converge.yml
   vars: {converge_role: grafana, converge_layer: observability, converge_group: grafana, converge_restart: false}
+
+- name: Install VictoriaLogs
+  hosts: "{{ groups['logs'] | default([]) }}"
+  become: true
+  gather_subset: [min, network, hardware, virtual]
+  roles:
+    - role: sutazai.platform.victorialogs
+      tags: [observability, logs, victorialogs]
+
+- name: Verify VictoriaLogs
+  ansible.builtin.import_playbook: parts/verify.yml
+  vars: {verify_role: victorialogs, verify_hosts: "{{ groups['logs'] | default([]) }}"}
+  tags: [observability, logs, victorialogs]
+
+- name: Install the log shipper on every host
+  hosts: "{{ groups['all'] if groups['logs'] | default([]) else [] }}"
+  become: true
+  gather_facts: false
+  roles:
+    - role: sutazai.platform.log_shipper
+      tags: [observability, logs, log_shipper]
+
+- name: Verify the log shippers
+  ansible.builtin.import_playbook: parts/verify.yml
+  vars: {verify_role: log_shipper, verify_hosts: "{{ groups['all'] if groups['logs'] | default([]) else [] }}"}
+  tags: [observability, logs, log_shipper]
 
 # Jaeger comes first, because the collector exports traces to it.
 - name: Install Jaeger and the OpenTelemetry Collector

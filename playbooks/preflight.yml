@@ -27,6 +27,7 @@
     - name: Collect the host's resources, ports and cluster state
       sutazai.platform.preflight_host:
         ports: "{{ __preflight_plan.ports | map(attribute='port') | list }}"
+        directories: "{{ (__preflight_plan.retention | default({})).values() | map(attribute='directory') | list }}"
         virtual_address: "{{ __preflight_plan.look.virtual_address | default(omit) }}"
         certificates: "{{ __preflight_plan.look.certificates | default(omit) }}"
         consul: "{{ __preflight_plan.look.consul | default(omit) }}"

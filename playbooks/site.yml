@@ -50,7 +50,7 @@
 - name: Deploy the applications
   ansible.builtin.import_playbook: applications.yml
   vars: *connection
-- name: Deploy monitoring and tracing
+- name: Deploy monitoring, logs and tracing
   ansible.builtin.import_playbook: observability.yml
   vars: *connection
 - name: Copy the backups to the bucket

@@ -60,6 +60,11 @@
         name: sutazai.platform.jaeger
       when: "'prepare_jaeger' in group_names"
 
+    - name: Install VictoriaLogs
+      ansible.builtin.include_role:
+        name: sutazai.platform.victorialogs
+      when: "'prepare_victorialogs' in group_names"
+
     - name: Bring a Docker engine
       ansible.builtin.include_role:
         name: sutazai.platform.docker

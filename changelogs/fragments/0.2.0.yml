@@ -8,6 +8,8 @@ major_changes:
   - New roles for the request path - HAProxy, keepalived, Kong, Envoy, Fabio, Docker Swarm, an image registry, agents, workers, an autoscaler and Ollama.
   - New roles for data - pgBackRest with point-in-time recovery, Redis with Sentinel, Chroma, Qdrant and Neo4j.
   - New roles for monitoring - Prometheus, Alertmanager, the node exporter, VictoriaMetrics, Grafana, Jaeger and the OpenTelemetry Collector.
+  - New roles ``victorialogs`` and ``log_shipper`` collect the logs of all hosts and containers in the group ``logs``.
+  - Each monitoring host serves a status page and the alert runbook, and probes the API. Older inventories need ``prometheus_probe_key``.
   - New playbooks for rolling restarts, upgrades and reboots, scaling, backup and restore, secret rotation, host replacement and failover tests.
   - The playbooks in ``playbooks/migrate/`` move PostgreSQL, Redis, RabbitMQ and traffic from an existing platform, with a rollback.
   - The new role ``firewall`` generates default-deny nftables rules from the inventory. New inventories enable it; existing ones set ``firewall_enabled``.
@@ -19,6 +21,9 @@ major_changes:
 minor_changes:
   - prometheus - new alerts for the error budget, a missing agent, keepalived, unreachable stores, dead letters, stalled queues, file systems and clocks.
   - prometheus - new alerts for failures of Prometheus, Alertmanager and service discovery. The Watchdog stops while notifications fail.
+  - prometheus - new alerts for latency, the certificate that clients get, backups, PostgreSQL's statistics, PgBouncer and logs. Alerts have ``runbook_url``.
+  - The playbooks ``test_alert`` and ``silence`` are new. With monitoring, PostgreSQL gets the user ``sutazai_metrics``.
+  - haproxy - every response has the header ``X-Trace-Id``.
   - neo4j - two Community hosts run a primary and a standby with fenced automatic failover.
   - autoscaler - agents are rebalanced after a host returns, unless ``autoscaler_rebalance`` is false. The alert ``SwarmServiceInOneFailureDomain`` is new.
   - failover - new faults ``stop_all_hosts``, ``stop_failure_domain`` and ``fill_disk``.
@@ -108,6 +113,8 @@ bugfixes:
   - exporter - file systems below ``/mnt`` and ``/media`` are monitored.
   - alertmanager - preflight refuses unknown integrations, and a rejected configuration is reported with amtool's reason.
   - haproxy, guard - failed requests are logged.
+  - otel_collector - a full queue no longer gives the other destinations duplicate spans.
+  - grafana - a new server never has the password ``admin``, downloads no plugins, and restarts after a certificate renewal.
   - grafana, victoriametrics - a changed inventory leaves no duplicate dashboards.
   - grafana - values with ``#`` or ``;`` are quoted. Preflight refuses nested values, and a version that the download URL does not name.
   - jaeger - the health check uses the stable API, which Jaeger 2.21 still has.

@@ -62,6 +62,16 @@
   package: github.com/VictoriaMetrics/VictoriaMetrics/app/victoria-metrics
   member: victoria-metrics-prod
   groups: [victoriametrics]
+# (Only where logs are stored.) The module's changelog ends with the release 1.52.0, which is the role's default.
+- name: victorialogs
+  version: 1.52.2
+  default: true
+  file: victorialogs_1.52.2_linux_amd64.zip
+  module: victorialogs-1.52.2
+  toolchain: go1.26.8
+  package: github.com/VictoriaMetrics/VictoriaLogs/app/victoria-logs
+  member: victoria-logs-prod
+  groups: [logs]
 # (Only where traces are.) Version 2.12.0, whose module calls itself 1.75.0. Modules come without the web page.
 - name: jaeger
   version: 2.12.0

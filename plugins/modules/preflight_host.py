@@ -21,6 +21,11 @@ options:
     type: list
     elements: int
     default: []
+  directories:
+    description: Absolute paths whose file systems are identified and measured.
+    type: list
+    elements: str
+    default: []
   disk_path:
     description: Path at which to measure the free disk space.
     type: path
@@ -65,6 +70,7 @@ state:
     cpus: {description: Number of CPUs., type: int}
     disk_free_mb: {description: "Free disk space at O(disk_path), in MB.", type: int}
     artifact_disk_free_mb: {description: "Free space in C(/opt/sutazai), or null if that is on the same file system as O(disk_path).", type: int}
+    file_systems: {description: "The keys C(device) and C(size_mb) for each of O(directories).", type: dict}
     installed: {description: Which of the roles C(ollama) and C(registry) are already installed., type: list, elements: str}
     listeners: {description: "The command line of the listening process, for each of O(ports) that is in use.", type: dict}
     packages: {description: Versions of installed packages., type: dict}
@@ -93,6 +99,7 @@ def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "ports": {"type": "list", "elements": "int", "default": []},
+            "directories": {"type": "list", "elements": "str", "default": []},
             "disk_path": {"type": "path", "default": "/var/lib"},
             "virtual_address": {"type": "str"},
             "certificates": {"type": "dict", "default": {}},
@@ -110,6 +117,9 @@ def main() -> None:
         "cpus": host_state.cpus(),
         "disk_free_mb": host_state.disk_free_mb(module.params["disk_path"]),
         "artifact_disk_free_mb": host_state.separate_disk_free_mb("/opt/sutazai", module.params["disk_path"]),
+        "file_systems": {
+            path: host_state.file_system(path) for path in module.params["directories"] if path.startswith("/")
+        },
         "installed": host_state.installed(),
         "listeners": host_state.listeners(module.params["ports"]),
         "packages": host_state.packages(),

@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import json
+import subprocess
 import time
 import uuid
 
 import pytest
+
+from tests.e2e.conftest import CHECKOUT, lab_inventory
 
 pytestmark = [pytest.mark.hosts("monitoring"), pytest.mark.unit("prometheus-alertmanager")]
 AMTOOL = "amtool --http.config.file=/etc/prometheus/amtool-http.yml --alertmanager.url=https://{}:9093"
@@ -79,3 +83,27 @@ def test_what_is_silenced_at_one_is_silent_at_all(platform, told):
         other.run(f"{AMTOOL.format(other.address)} alert add {name} severity=critical")
     time.sleep(20)
     assert name not in told()
+
+
+def playbook(request, name: str, *arguments: str) -> subprocess.CompletedProcess:
+    inventories = [f"--inventory={each}" for each in request.config.getoption("--inventory") or [lab_inventory()]]
+    command = ["ansible-playbook", *inventories, f"playbooks/{name}.yml", *arguments]
+    return subprocess.run(command, cwd=CHECKOUT, capture_output=True, text=True, check=False)
+
+
+@pytest.mark.disruptive  # another test would remove the listener
+def test_the_test_alert_reaches_the_receiver_unless_it_is_silenced(request, told):
+    silence = ("silence", "-e", "silence_alert=TestAlert")
+    assert playbook(request, *silence).returncode == 0
+    try:
+        silenced = playbook(request, "test_alert")
+    finally:
+        assert playbook(request, *silence, "-e", "silence_state=absent").returncode == 0
+    assert silenced.returncode
+    assert "The test alert is silenced" in silenced.stdout
+    sent = playbook(request, "test_alert")
+    assert "The test alert was accepted by: webhook." in sent.stdout, sent.stdout
+    (notification,) = [
+        json.loads(line) for line in told().splitlines() if '"status":"firing","alerts"' in line and "TestAlert" in line
+    ][:1]
+    assert notification["externalURL"].endswith(":9090/user")

@@ -23,11 +23,13 @@ EXPOSED = {
     "pgbackrest": {8432},
     "prometheus-node": {9100},
     "prometheus-redi": {9121},
+    "prometheus-post": {9187},
+    "prometheus-blac": {9115},
     "prometheus": {9090},
     "prometheus-aler": {9093, 9094},
     "victoria-metric": {8428},
-    # For clients, gateways, Prometheus and its own members; and in front of the collector, Jaeger, model servers and the agents' memory.
-    "haproxy": {80, 443, 8404, 10000, 4318, 16686, 11435, 8020},
+    # For clients, gateways, Prometheus and its own members; and in front of the collector, Jaeger, model servers, the agents' memory and logs.
+    "haproxy": {80, 443, 8404, 10000, 4318, 16686, 11435, 8020, 9428},
     "envoy-gateway": {8100, 8443},
     "fabio": {9998, 9999},
     "sutazai-autosca": {9107},

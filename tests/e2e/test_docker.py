@@ -10,7 +10,7 @@ import pytest
 @pytest.mark.hosts("converge", "swarm_managers", "agents")
 def test_the_engine_rotates_logs_and_keeps_no_containers_alive_without_it(node):
     info = json.loads(node.run("docker info --format '{{json .}}'"))
-    assert info["LoggingDriver"] == "json-file"
+    assert info["LoggingDriver"] == ("journald" if node.platform.group("logs") else "json-file")
     assert info["LiveRestoreEnabled"] is False
 
 

@@ -15,6 +15,7 @@ def test_it_runs_and_starts_with_the_host(node):
 
 def test_only_clients_peers_and_status_are_exposed(node):
     guards = {11435} if "ollama" in node.groups else set()  # the model server's guard is an HAProxy, too
+    guards |= {9428} if "logs" in node.groups else set()
     assert node.exposed("haproxy") == {443, 80, 10000, 8404} | guards
 
 

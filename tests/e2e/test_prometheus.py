@@ -9,13 +9,18 @@ from urllib.parse import quote
 import pytest
 from ansible_collections.sutazai.platform.plugins.module_utils.common.components import table
 
+from tests.e2e.ledger import eventually
+
 pytestmark = [pytest.mark.hosts("monitoring"), pytest.mark.unit("prometheus")]
 #: Other tests make requests and tasks fail on purpose, and the lab's webhook listens only during test_alertmanager.py.
+#: The lab's hosts share the CPUs, and so the load average, with the tests.
 CAUSED_BY_TESTS = {
     "ErrorBudgetBurnFast",
     "ErrorBudgetBurnSlow",
     "RabbitMQNewDeadLetters",
     "AlertmanagerFailedToSendAlerts",
+    "HostOverloaded",
+    "ApiProbeSlow",
 }
 
 
@@ -73,7 +78,13 @@ def test_it_has_every_host_and_every_component_that_has_metrics(node):
 
 
 def test_a_healthy_platform_raises_no_alert(node):
-    firing = {one["metric"]["alertname"] for one in query(node, 'ALERTS{alertstate="firing"}')}
+    """After a check has timed out on the busy machine, Consul's catalog can keep it critical until the next full sync."""
+    deadline = time.monotonic() + 180
+    while True:
+        firing = {one["metric"]["alertname"] for one in query(node, 'ALERTS{alertstate="firing"}')}
+        if "ServiceFails" not in firing or time.monotonic() > deadline:
+            break
+        time.sleep(5)
     assert firing - CAUSED_BY_TESTS == {"Watchdog"}
 
 
@@ -87,6 +98,9 @@ def test_the_metrics_that_rules_read_exist(node):
         "node_filesystem_files_free and node_filesystem_readonly",
         "node_time_seconds",
         "sutazai_consul_leader_known == 1",
+        "sutazai_ca_expiry_timestamp_seconds > time()",
+        'time() - node_textfile_mtime_seconds{file=~"(.*/)?host.prom"} < 300',
+        'component_host:sutazai_backup_age:seconds{component="consul"} >= 0',
     ]
     if node.platform.group("postgresql"):
         series += ['patroni_cluster_unlocked{job="postgresql"} == 0']
@@ -97,4 +111,26 @@ def test_the_metrics_that_rules_read_exist(node):
     if len(node.platform.group("load_balancers")) > 1:
         series += ['node_systemd_unit_state{name="keepalived.service",state="active"} == 1']
         series += ['job:sutazai_edge_errors:increase5m{job="edge"}']
-    assert [each for each in series if not query(node, each)] == []
+    if node.platform.group("load_balancers"):
+        series += ['probe_http_status_code{job="probe"} == 200', "probe_ssl_earliest_cert_expiry > time()"]
+    if node.platform.group("postgresql"):
+        series += [
+            'pg_up == 1 and on (host) pg_exporter_last_scrape_error{job="postgresql-exporter"} == 0',
+            "sutazai_postgresql_client_connections / on (host) (pg_settings_max_connections - pg_settings_superuser_reserved_connections)",
+            "sutazai_postgresql_archive_delay_seconds and sutazai_postgresql_transaction_id_age > 0",
+            "sutazai_postgresql_oldest_transaction_seconds and sutazai_postgresql_sessions_waiting_for_locks",
+            "sutazai_postgresql_slot_retained_bytes and sutazai_postgresql_slot_active == 1",
+            "pgbouncer_pools_client_maxwait_seconds",
+        ]
+    if node.platform.group("backup"):
+        series += ['sutazai_backup_last_success_timestamp_seconds{component="postgresql"}']
+    if node.platform.group("agents"):
+        series += ['sutazai_agent_request_seconds_bucket{le="120.0"}']
+    if node.platform.group("logs"):
+        series += [
+            'sutazai_log_queue_lines{store=~".+:9428"} and sutazai_log_dropped_lines_total == 0',
+            "vl_storage_is_read_only == 0",
+        ]
+    for each in series:
+        eventually(lambda each=each: query(node, each), each, 180)
+    eventually(lambda: query(node, "max(sutazai_host_metrics_failed) == 0"), "all host metrics", 180)

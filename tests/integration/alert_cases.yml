@@ -2,6 +2,7 @@
 # Cases that test_alert_rules.py runs with all rule files, at several values of prometheus_interval_seconds.
 # A series is `VALUE` or `BEFORE then AFTER`, and changes after 3 minutes. `+2` is a counter that grows by 2 per second, and `gone` ends a series.
 # `fires` names alerts that are silent before the change and fire once, `seconds` after it (default 120). Longer intervals get three more scrapes.
+# `still` names alerts that fire at that time, and may have fired before. With `fixed_time`, no interval gets more scrapes.
 every request fails at low traffic:
   series:
     haproxy_backend_http_responses_total{job="edge",code="2xx"}: +0.9 then +0
@@ -174,3 +175,212 @@ the monitoring keeps failing:
     sutazai_consul_last_read_timestamp_seconds{host="m"}: +1 then +0
   seconds: 930
   fires: *monitoring
+every probe fails, and so does every model server:
+  series:
+    probe_success{job="probe",host="a",url="u"}: 1 then 0
+    probe_success{job="probe",host="b",url="u"}: 1 then 0
+    up{job="ollama",host="a"}: 1
+    sutazai_service_healthy{service="ollama",host="a"}: 1 then 0
+    sutazai_service_healthy{service="llama-server",host="a"}: 1
+  seconds: 60
+  fires: [ApiUnavailable, NoModelServer]
+  silent: [ApiProbeFailed]
+the model servers are down and Consul has no checks:
+  series:
+    up{job="ollama",host="a"}: 1 then 0
+  fires: [NoModelServer]
+one probe fails, the other is slow, and one of two model servers fails:
+  series:
+    probe_success{job="probe",host="a",url="u"}: 1 then 0
+    probe_success{job="probe",host="b",url="u"}: 1
+    probe_duration_seconds{job="probe",host="a",url="u"}: 0.02 then 10
+    probe_duration_seconds{job="probe",host="b",url="u"}: 0.02 then 3
+    sutazai_service_healthy{service="ollama",host="a"}: 1 then 0
+    sutazai_service_healthy{service="ollama",host="b"}: 1
+  seconds: 730
+  fires: [ApiProbeFailed, ApiProbeSlow]
+  silent: [ApiUnavailable, NoModelServer]
+the certificate for clients has two days left, and the CA has a month:
+  series:
+    probe_ssl_earliest_cert_expiry{job="probe",host="a",url="u"}: 9000000 then 172800
+    sutazai_ca_expiry_timestamp_seconds{host="a"}: 90000000 then 2592000
+  seconds: 320
+  fires: [ApiCertificateExpiring, ApiCertificateExpiryCritical, CaCertificateExpiring]
+the certificate for clients expires, so the probe reports no date:
+  series:
+    probe_ssl_earliest_cert_expiry{job="probe",host="a",url="u"}: 180 then gone
+  seconds: 400
+  still: [ApiCertificateExpiryCritical]
+a fifth of the requests to models is slow:
+  series:
+    sutazai_agent_request_seconds_count{job="ai-agent",method="POST",route="/v1/chat/completions"}: +0 then +1
+    sutazai_agent_request_seconds_bucket{job="ai-agent",method="POST",route="/v1/chat/completions",le="120.0"}: +0 then +0.8
+  seconds: 1150
+  fires: &latency [LatencyBudgetBurnFast, LatencyBudgetBurnSlow]
+two requests to models are slow at night, and clients wait long for results:
+  series:
+    sutazai_agent_request_seconds_count{job="ai-agent",method="POST",route="/v1/tasks"}: 0 then 2
+    sutazai_agent_request_seconds_bucket{job="ai-agent",method="POST",route="/v1/tasks",le="120.0"}: 0
+    sutazai_agent_request_seconds_count{job="ai-agent",method="GET",route="/v1/tasks/{task_id}"}: "+1"
+    sutazai_agent_request_seconds_bucket{job="ai-agent",method="GET",route="/v1/tasks/{task_id}",le="120.0"}: 0
+  seconds: 250
+  silent: *latency
+a backup timer stops, and the host metrics stop on another host:
+  series:
+    sutazai_backup_last_success_timestamp_seconds{component="redis",host="a"}: +1 then +0
+    sutazai_backup_configured_timestamp_seconds{component="redis",host="a"}: 0
+    sutazai_backup_max_age_seconds{component="redis",host="a"}: 100
+    sutazai_backup_last_success_timestamp_seconds{component="redis",host="b"}: "+1"
+    sutazai_backup_configured_timestamp_seconds{component="redis",host="b"}: 0
+    sutazai_backup_max_age_seconds{component="redis",host="b"}: 100
+    up{job="units",host="c"}: 1
+    node_textfile_mtime_seconds{host="c",file="/var/lib/sutazai-metrics/host.prom"}: +1 then gone
+  seconds: 1020
+  fires: [BackupTooOld, HostMetricsMissing]
+no backup was ever taken:
+  series:
+    sutazai_backup_configured_timestamp_seconds{component="postgresql",host="a"}: 0
+    sutazai_backup_max_age_seconds{component="postgresql",host="a"}: 100
+  seconds: 900
+  fires: [BackupTooOld]
+only the primary of Neo4j takes backups, and Consul's backups have no limit:
+  series:
+    sutazai_backup_last_success_timestamp_seconds{component="neo4j",host="a"}: "+1"
+    sutazai_backup_configured_timestamp_seconds{component="neo4j",host="b"}: -1000
+    sutazai_backup_max_age_seconds{component="neo4j",host="a"}: 100
+    sutazai_backup_max_age_seconds{component="neo4j",host="b"}: 100
+    sutazai_backup_configured_timestamp_seconds{component="consul",host="a"}: -1000
+    sutazai_backup_max_age_seconds{component="consul",host="a"}: 0
+  seconds: 800
+  silent: [BackupTooOld]
+PostgreSQL, PgBouncer and the logs fail in each way:
+  series:
+    pg_up{job="postgresql-exporter",host="b"}: 1 then 0
+    patroni_postgres_running{host="b"}: 1
+    sutazai_postgresql_archive_delay_seconds{host="a"}: +0 then +1
+    sutazai_postgresql_slot_retained_bytes{host="a",slot="s"}: 0 then 2e9
+    sutazai_postgresql_transaction_id_age{job="postgresql-exporter",host="a"}: 2e8 then 1.1e9
+    sutazai_postgresql_client_connections{host="a"}: 10 then 95
+    pg_settings_max_connections{host="a"}: 100
+    pg_settings_superuser_reserved_connections{host="a"}: 3
+    sutazai_postgresql_oldest_transaction_seconds{host="a"}: 0 then 4000
+    sutazai_postgresql_sessions_waiting_for_locks{host="a"}: 0 then 2
+    pgbouncer_pools_client_maxwait_seconds{host="a",database="d",user="u"}: 0 then 4
+    node_systemd_unit_state{host="b",name="sutazai-log-shipper.service",state="active"}: 1 then 0
+    sutazai_log_queue_lines{host="a",store="s"}: +0 then +0.1
+    sutazai_log_dropped_lines_total{host="a",store="s"}: 0 then 7
+    vl_storage_is_read_only{host="a"}: 0 then 1
+  seconds: 610
+  fires: &insides
+    [PostgreSQLExporterFailing, PostgreSQLArchivingStalled, PostgreSQLSlotRetainsWal, PostgreSQLTransactionIdsRunOut, PostgreSQLTooManyConnections,
+     PostgreSQLLongTransaction, PostgreSQLSessionsBlocked, PgBouncerClientsWaiting, LogShipperDown, LogsNotShipped, LogsDropped, LogStoreReadOnly]
+a replication slot is forgotten:
+  series:
+    sutazai_postgresql_slot_active{host="a",slot="s"}: 1 then 0
+  seconds: 3610
+  fires: [PostgreSQLSlotInactive]
+PostgreSQL, PgBouncer and the logs are busy, and one member is stopped:
+  series:
+    pg_up{job="postgresql-exporter",host="b"}: 1 then 0
+    patroni_postgres_running{host="b"}: 1 then 0
+    sutazai_postgresql_archive_delay_seconds{host="a"}: 20
+    sutazai_postgresql_slot_retained_bytes{host="a",slot="s"}: 1e8
+    sutazai_postgresql_transaction_id_age{job="postgresql-exporter",host="a"}: 2.1e8
+    sutazai_postgresql_client_connections{host="a"}: 80
+    pg_settings_max_connections{host="a"}: 100
+    pg_settings_superuser_reserved_connections{host="a"}: 3
+    sutazai_postgresql_oldest_transaction_seconds{host="a"}: 600
+    sutazai_postgresql_sessions_waiting_for_locks{host="a"}: 1 then 0
+    pgbouncer_pools_client_maxwait_seconds{host="a",database="d",user="u"}: 0.2
+    node_systemd_unit_state{host="b",name="sutazai-log-shipper.service",state="active"}: 1
+    sutazai_log_queue_lines{host="a",store="s"}: 400
+    sutazai_log_queue_lines{host="a",store="down"}: +0 then +1
+    up{job="victorialogs",instance="down"}: 1 then 0
+    sutazai_log_dropped_lines_total{host="a",store="s"}: 7
+    vl_storage_is_read_only{host="a"}: 0
+  seconds: 610
+  silent: *insides
+the probes, certificates, slots and host metrics are fine:
+  series:
+    probe_success{job="probe",host="a",url="u"}: 1
+    probe_duration_seconds{job="probe",host="a",url="u"}: 0.2
+    probe_ssl_earliest_cert_expiry{job="probe",host="a",url="u"}: 2592000
+    sutazai_ca_expiry_timestamp_seconds{host="a"}: 90000000
+    sutazai_postgresql_slot_active{host="a",slot="s"}: 1 then 0
+    up{job="units",host="a"}: 1
+    sutazai_host_metrics_failed{host="a",source="ca"}: 0
+    node_textfile_mtime_seconds{host="a",file="host.prom"}: "+1"
+  seconds: 730
+  silent: [ApiProbeSlow, ApiCertificateExpiring, ApiCertificateExpiryCritical, CaCertificateExpiring, PostgreSQLSlotInactive, HostMetricsMissing]
+a database host dies, and its slower scrapes have not failed yet:
+  series:
+    up{job="consul",host="a"}: 1 then 0
+    up{job="postgresql",host="a"}: 1 then 0
+    up{job="ai-agent",host="a"}: 1 then 0
+    up{job="postgresql-exporter",host="a"}: 1
+    up{job="probe",host="a"}: 1
+  fires: [HostDown]
+  silent: [ComponentDown, AgentDown, ExporterDown]
+the exporters of PostgreSQL and the probe stop on two hosts, one of which is down:
+  series:
+    up{job="consul",host="a"}: 1
+    up{job="postgresql-exporter",host="a"}: 1 then 0
+    up{job="consul",host="b"}: 1 then 0
+    up{job="probe",host="b"}: 1 then 0
+  seconds: 130
+  fires: [ExporterDown]
+  silent: [ComponentDown]
+every scrape of an overloaded host times out for two minutes:
+  series: &overloaded
+    node_load1{host="a"}: 30 then gone
+    node_cpu_seconds_total{host="a",cpu="0",mode="idle"}: 1 then gone
+    up{job="consul",host="a"}: 1 then 0
+    scrape_duration_seconds{job="consul",host="a"}: 0.1 then 5
+    up{job="rabbitmq",host="a"}: 1 then 0
+    scrape_duration_seconds{job="rabbitmq",host="a"}: 0.1 then 5
+  seconds: 100
+  fixed_time: true
+  silent: [HostDown, RabbitMQHasNoMajority, HostOverloaded]
+the overloaded host stays unreachable:
+  series: *overloaded
+  seconds: 230
+  fires: [HostDown, RabbitMQHasNoMajority]
+the monitoring host is overloaded, one scrape of another host times out, and another is refused:
+  series:
+    up{job="prometheus",host="m"}: 1
+    node_load1{host="m"}: 9
+    node_cpu_seconds_total{host="m",cpu="0",mode="idle"}: 1
+    up{job="consul",host="a"}: 1
+    up{job="edge",host="a"}: 1 then 0
+    scrape_duration_seconds{job="edge",host="a"}: 0.1 then 5
+    up{job="gateway",host="a"}: 1 then 0
+    scrape_duration_seconds{job="gateway",host="a"}: 0.1 then 0.001
+  seconds: 100
+  fixed_time: true
+  fires: [ComponentDown]
+a host stays overloaded:
+  series:
+    node_load1{host="a"}: 1 then 9
+    node_cpu_seconds_total{host="a",cpu="0",mode="idle"}: 1
+  seconds: 910
+  fires: [HostOverloaded]
+Consul rejects the token of Prometheus:
+  series:
+    up{job="consul",host="a"}: 1 then 0
+    up{job="hosts",host="a"}: 1
+    sutazai_consul_leader_known{host="a"}: 1
+  fires: [ConsulDiscoveryStale]
+  silent: [ComponentDown, HostDown]
+one scrape of an overloaded host times out for ten minutes:
+  series: &slow_scrape
+    node_load1{host="a"}: 30
+    node_cpu_seconds_total{host="a",cpu="0",mode="idle"}: 1
+    up{job="consul",host="a"}: 1
+    up{job="rabbitmq",host="a"}: 1 then 0
+    scrape_duration_seconds{job="rabbitmq",host="a"}: 0.1 then 5
+  seconds: 600
+  silent: [ComponentDown, RabbitMQHasNoMajority]
+that scrape keeps timing out:
+  series: *slow_scrape
+  seconds: 940
+  fires: [ComponentDown]

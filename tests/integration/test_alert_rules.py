@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import shutil
 import subprocess
+from collections import defaultdict
 from pathlib import Path
 
 import pytest
@@ -22,6 +23,7 @@ ALERTS = {
     for rule in group["rules"]
     if "alert" in rule
 }
+FILES = {name: str(path) for path in RULES.glob("*.yml") for name in re.findall(r"- alert: (\w+)", path.read_text())}
 
 
 @pytest.mark.skipif(not shutil.which("promtool"), reason="no promtool: install Debian's package prometheus")
@@ -52,7 +54,8 @@ def samples(course: str, interval: int, end: int) -> str:
 
 def promtool_test(name: str, case: dict, interval: int) -> dict:
     # The last evaluation is late in a scrape interval, where a range has the fewest samples.
-    end = FAULT_SECONDS + case.get("seconds", 120) + max(interval - 10, 0) * 3 + 7
+    more = 0 if case.get("fixed_time") else max(interval - 10, 0) * 3
+    end = FAULT_SECONDS + case.get("seconds", 120) + more + 7
     series = [{"series": each, "values": samples(str(value), interval, end)} for each, value in case["series"].items()]
     firing = 'count by (alertname) (ALERTS{{alertstate="firing",alertname="{}"}})'
     checks = [
@@ -65,7 +68,7 @@ def promtool_test(name: str, case: dict, interval: int) -> dict:
             "eval_time": f"{end}s",
             "exp_samples": [{"labels": f'{{alertname="{alert}"}}', "value": 1}],
         }
-        for alert in case.get("fires", [])
+        for alert in [*case.get("fires", []), *case.get("still", [])]
     ]
     return {"name": name, "interval": f"{interval}s", "input_series": series, "promql_expr_test": checks}
 
@@ -73,14 +76,16 @@ def promtool_test(name: str, case: dict, interval: int) -> dict:
 @pytest.mark.skipif(not shutil.which("promtool"), reason="no promtool: install Debian's package prometheus")
 @pytest.mark.parametrize("interval", [5, 10, 45, 60])
 def test_alerts_hold_at_each_permitted_interval(interval, tmp_path):
-    suite = {
-        "rule_files": [str(RULES / "*.yml")],
-        "evaluation_interval": f"{interval}s",
-        "tests": [promtool_test(name, case, interval) for name, case in CASES.items()],
-    }
-    (tmp_path / "cases.yml").write_text(yaml.safe_dump(suite))
+    """promtool evaluates every rule at every step. So a case gets all rule files only at the longest interval."""
+    suites = defaultdict(list)
+    for name, case in CASES.items():
+        named = {FILES[alert] for key in ("fires", "silent", "still") for alert in case.get(key, [])}
+        suites[tuple(sorted(FILES.values() if interval == 60 else named))].append(promtool_test(name, case, interval))
+    for number, (files, tests) in enumerate(suites.items()):
+        suite = {"rule_files": sorted(set(files)), "evaluation_interval": f"{interval}s", "tests": tests}
+        (tmp_path / f"{number}.yml").write_text(yaml.safe_dump(suite))
     done = subprocess.run(
-        ["promtool", "test", "rules", tmp_path / "cases.yml"], capture_output=True, text=True, check=False
+        ["promtool", "test", "rules", *tmp_path.glob("*.yml")], capture_output=True, text=True, check=False
     )
     assert done.returncode == 0, done.stdout + done.stderr
 

@@ -134,7 +134,10 @@ def test_no_playbook_writes_beside_itself():
     lines = [
         line.strip() for name in names for line in (CHECKOUT / name).read_text().splitlines() if "playbook_dir" in line
     ]
-    assert lines == ["playbook: \"{{ bundle_playbook | default(playbook_dir ~ '/site.yml') }}\""]
+    assert lines == [  # both are only read
+        "playbook: \"{{ bundle_playbook | default(playbook_dir ~ '/site.yml') }}\"",
+        '__rule_directory: "{{ playbook_dir }}/../roles/prometheus/files/rules"',
+    ]
 
 
 def test_playbooks_are_found_by_name(project):

@@ -87,7 +87,7 @@ def test_a_service_that_fails_its_check_is_named_but_not_one_that_only_doesnt_le
 def test_prometheus_knows_the_state_of_its_connection_to_consul(pair):
     until(lambda: query(pair, "monitoring-1", "sutazai_consul_leader_known == 1"))
     fresh = query(pair, "monitoring-1", "time() - sutazai_consul_last_read_timestamp_seconds < 150")
-    assert {one["endpoint"] for one in fresh} == {"catalog/services", "health/state/critical"}
+    assert {one["endpoint"] for one in fresh} == {"catalog/services", "health/state/any"}
 
 
 def test_nobody_reads_without_the_password(pair):

@@ -47,7 +47,7 @@ RESTARTED_BY = {
         role: f"{role} : Restart "
         for role in (
             *("registry", "redis_copier", "registrar", "autoscaler", "flower", "prometheus", "alertmanager"),
-            *("victoriametrics", "grafana", "jaeger", "otel_collector"),
+            *("victoriametrics", "grafana", "jaeger", "otel_collector", "victorialogs", "log_shipper"),
         )
     },
 }

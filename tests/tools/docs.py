@@ -13,7 +13,7 @@ from typing import Any
 
 import yaml
 
-from tests.tools import port_table, rotation
+from tests.tools import port_table, rotation, runbook
 from tests.tools.run import CHECKOUT, environment
 
 NAMESPACE = "sutazai.platform"
@@ -287,6 +287,7 @@ def pages() -> dict[Path, str]:
     found[REFERENCE / "README.md"] = index(kinds, roles)
     found[SUPPORT] = support_page()
     found[port_table.PAGE] = port_table.page()
+    found[runbook.PAGE] = runbook.page()
     # An installed collection has no folder inventories/.
     example = CHECKOUT / "inventories" / "production"
     for path in example.rglob("*.yml"):

@@ -5,6 +5,8 @@ gateway_engine: envoy_gateway # or kong, which needs kong_package_url and kong_p
 gateway_routes:
   consumers: # API clients and their tenants; without consumers, authentication is off
     - {name: first, keys: ["{{ gateway_api_key }}"]}
+    # The probe of the monitoring hosts. Its tenant must have no other use.
+    - {name: monitoring, keys: ["{{ prometheus_probe_key }}"], tenants: [2147483647], requests_per_minute: 300}
   upstreams:
     - name: fabio
       hosts: >-

@@ -14,7 +14,7 @@ from typing import Any
 from ..common.problems import Problem, merged, name_list
 from ..postgresql import application_settings
 from ..redis.applications import instances as redis_instances
-from . import addresses, compose, keys, models, services, settings, stores
+from . import addresses, compose, keys, models, services, settings, stores, swarm_options
 from .mounts import Directories
 from .order import start_order
 from .report import Report, Service, setting
@@ -157,6 +157,8 @@ def add_contents(application: dict[str, Any], platform: Platform, report: Report
         addresses.check_stores(service, found)
         addresses.check_loopback(service)
         planned = services.plan(service, service.name in jobs, application["network"], store_names, directories)
+        if platform.groups.get("logs"):
+            swarm_options.log_to_journal(service, planned["swarm"])
         application["services"].append({**planned, "depends_on": graph[service.name]})
     share_builds(application["services"])
     warn_about_layout(deployed, application["services"], report)

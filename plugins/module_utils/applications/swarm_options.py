@@ -70,6 +70,14 @@ def process(service: Service) -> dict[str, Any]:
     return options
 
 
+def log_to_journal(service: Service, options: dict[str, Any]) -> None:
+    """The log shipper reads the journal, and not Docker's log files."""
+    if options.get("log_driver", "journald") != "journald":
+        service.warn(f"logs to the journal instead of {options['log_driver']}, so that its logs reach the group logs.")
+    if options.get("log_driver") != "journald":  # also without a driver, because the daemon's default can be another
+        options.update(log_driver="journald", log_options={})
+
+
 def healthcheck(service: Service) -> dict[str, Any]:
     given = service.get("healthcheck", {})
     if given.get("disable"):

@@ -26,6 +26,7 @@ GROUP_NOTES = {
     "registry": "serves the agent image",
     "agents": "run the agent containers and the workers",
     "ollama": "run the models",
+    "logs": "each host keeps the logs of all hosts",
     "monitoring": "Prometheus and Alertmanager",
 }
 
@@ -138,6 +139,7 @@ def _groups(names: list[str], monitoring: bool) -> dict[str, list[str]]:
         "registry": edge[:2],
         "agents": compute,
         "ollama": compute,
+        "logs": edge[-2:],
     }
     return {**groups, "monitoring": edge[-2:]} if monitoring else groups
 

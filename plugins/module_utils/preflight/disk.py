@@ -6,11 +6,15 @@ from typing import Any
 
 from ..common.problems import Problem
 from .model import Host, Inventory, as_boolean
+from .variables import number
 
 #: Planning values. Ollama's download and its extracted CUDA libraries are on disk at the same time.
 OLLAMA_MB = 7168
 #: The agent image's root file system, its layer and its archive.
 IMAGE_BUILD_MB = 1536
+METRICS_BYTES_PER_HOST_AND_DAY = 12_700_000
+#: A planning value for a trace of eight spans with Badger's indexes.
+TRACE_BYTES = 10_000
 SETTING = "preflight_disk_required_mb"
 
 
@@ -24,6 +28,47 @@ def installation_mb(inventory: Inventory, host: Host) -> dict[str, int]:
     if "registry" in host.roles and as_boolean(host.get("registry_publish_agent_image")):
         needs["registry"] = IMAGE_BUILD_MB
     return needs
+
+
+def retention(inventory: Inventory, host: Host) -> dict[str, dict[str, Any]]:
+    """By role, the data directory and the size that its retention permits."""
+    days, hours = (
+        number(host, "victoriametrics_retention_days", default=0),
+        number(host, "jaeger_retention_hours", default=0),
+    )
+    queues = max(len(inventory.members("tracing")), 1)
+    sizes = {
+        "prometheus": number(host, "prometheus_retention_max_bytes", default=0),
+        "victorialogs": number(host, "victorialogs_retention_max_bytes", default=0),
+        "victoriametrics": (days or 0) * len(inventory.hosts) * METRICS_BYTES_PER_HOST_AND_DAY,
+        "jaeger": (hours or 0) * 3600 * TRACE_BYTES,
+        "otel_collector": (number(host, "otel_collector_queue_bytes", default=0) or 0) * queues,
+    }
+    return {
+        role: {"directory": str(host.get(f"{role}_data_directory")), "mb": int(size) // 2**20}
+        for role, size in sizes.items()
+        if size and role in host.roles
+    }
+
+
+def shared_disks(name: str, plan: dict[str, Any], state: dict[str, Any]) -> list[Problem]:
+    """Each role checks only its own limit against the whole file system."""
+    by_device: dict[tuple[int, int], dict[str, int]] = {}
+    for role, store in plan.get("retention", {}).items():
+        if found := state.get("file_systems", {}).get(store["directory"]):
+            by_device.setdefault((found["device"], found["size_mb"]), {})[role] = store["mb"]
+    return [
+        Problem(
+            f"The monitoring data on {name} can grow to {sum(roles.values())} MB on a file system of {size} MB: "
+            + ", ".join(f"{role} {mb} MB" for role, mb in roles.items())
+            + (". The figure for jaeger assumes one trace per second." if "jaeger" in roles else "."),
+            f"host {name}",
+            "Lower the retention of these roles, or move a data directory to another disk (docs/sizing.md).",
+            warning=True,
+        )
+        for (_device, size), roles in by_device.items()
+        if sum(roles.values()) > 0.9 * size
+    ]
 
 
 def disk(name: str, plan: dict[str, Any], state: dict[str, Any]) -> list[Problem]:

@@ -54,6 +54,13 @@ def disk_free_mb(path: str) -> int:
     return usage.f_bavail * usage.f_frsize // (1024 * 1024)
 
 
+def file_system(path: str) -> dict[str, int]:
+    """The file system on which `path` is, or would be."""
+    directory = _existing_directory(path)
+    usage = os.statvfs(directory)
+    return {"device": os.stat(directory).st_dev, "size_mb": usage.f_blocks * usage.f_frsize // (1024 * 1024)}
+
+
 def separate_disk_free_mb(path: str, other: str) -> int | None:
     """The free space at `path`, or None if it is on the same file system as `other`."""
     same = os.stat(_existing_directory(path)).st_dev == os.stat(_existing_directory(other)).st_dev

@@ -8,7 +8,7 @@ from ..common.problems import Problem, grouped, merged, name_list, version_tuple
 from ..packages.upgrade_paths import consul_step, rabbitmq_step
 from .capacity import agents, cpus, memory
 from .clock import certain_difference, reference
-from .disk import disk
+from .disk import disk, shared_disks
 from .plan import POSTGRESQL_OF_DEBIAN
 from .variables import MIRRORING_REMEDY, RABBITMQ_OF_DEBIAN
 
@@ -268,7 +268,20 @@ def certificates(name: str, plan: Plan, state: State) -> list[Problem]:
     ]
 
 
-HOST_RULES = (release, architecture, memory, cpus, disk, ports, certificates, consul, rabbitmq, redis, postgresql)
+HOST_RULES = (
+    release,
+    architecture,
+    memory,
+    cpus,
+    disk,
+    shared_disks,
+    ports,
+    certificates,
+    consul,
+    rabbitmq,
+    redis,
+    postgresql,
+)
 
 
 def system_identifiers(plans: dict[str, Plan], states: dict[str, State]) -> list[Problem]:

@@ -154,6 +154,7 @@ def plan(inventory: Inventory, host: Host) -> dict[str, Any]:
         "amd64_only": amd64_only(inventory, host),
         "disk_mb": int(host.get("preflight_disk_required_mb", inventory.setting("preflight_disk_required_mb"))),
         "installation_mb": disk.installation_mb(inventory, host),
+        "retention": disk.retention(inventory, host),
         "accept_data": [str(name) for name in host.get("preflight_accept_existing_data") or []],
         "groups": [group for group in host.groups if group not in ("all", "ungrouped")],
     }

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from ansible_collections.sutazai.platform.plugins.module_utils.reports.panels import THIRD, WHOLE, Dashboard, Panel, Row
+from ansible_collections.sutazai.platform.plugins.module_utils.reports.status_contents import DISKS, SATURATION, latency
 
 ALERTS = 'ALERTS{alertstate="firing",alertname!="Watchdog"}'
-DISKS = '{fstype!~"tmpfs|ramfs|overlay|squashfs"}'
 BEHIND = (
-    "max by (scope) (patroni_xlog_location) - on (scope) group_right ()"
-    " max by (scope, name) (patroni_xlog_replayed_location and patroni_replica == 1)"
+    "clamp_min(max by (scope) (patroni_xlog_location and patroni_primary == 1) - on (scope) group_right ()"
+    " max by (scope, name) (patroni_xlog_replayed_location and patroni_replica == 1), 0)"
 )
 MODELS_QUEUE = '{job="ollama",proxy=~"queue-.*"}'
 GATEWAYS = '{proxy="gateways"}'
@@ -24,49 +24,42 @@ OVERVIEW = Dashboard(
                 Panel(
                     "Availability",
                     {
-                        "targets down": "sum(up == bool 0)",
-                        "alerts": f"count({ALERTS}) or vector(0)",
-                        "clusters unavailable": " + ".join(
-                            (
-                                "(max(consul_server_isLeader) == bool 0)",
-                                '(sum(up{job="rabbitmq"}) * 2 <= bool count(up{job="rabbitmq"}) or vector(0))',
-                                "(avg(redis_cluster_state) <= bool 0.5 or vector(0))",
-                                "(max(patroni_primary) == bool 0 or vector(0))",
-                            )
-                        ),
+                        "successful probes": 'max(probe_success{job="probe"}) * 100',
+                        "successful requests": "(1 - job:sutazai_edge_errors_per_request:ratio_rate5m) * 100",
                     },
-                    description="All lines are 0 when the platform is healthy. The next row shows the details.",
-                    width=THIRD,
-                ),
-                Panel(
-                    "Request latency (mean)",
-                    {"{{host}}": f"haproxy_backend_total_time_average_seconds{GATEWAYS} * 1000"},
-                    "ms",
-                    "Mean of the last 1024 requests at each load balancer.",
+                    "%",
+                    "At the load balancers. The status page shows the current state of each component.",
                     needs="load_balancers",
                     width=THIRD,
                 ),
                 Panel(
-                    "Resource saturation",
-                    {
-                        "highest disk usage": f"max(1 - node_filesystem_avail_bytes{DISKS} / node_filesystem_size_bytes) * 100",
-                        "highest memory usage": "max(1 - node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes) * 100",
-                    },
-                    "%",
-                    "The Hosts dashboard shows the values for each host.",
+                    "Latency of requests to models",
+                    {"median": latency(0.5, "5m"), "p99": latency(0.99, "5m")},
+                    "s",
+                    "The time until the response is complete, measured by the agents.",
+                    needs="agents",
                     width=THIRD,
+                ),
+                Panel(
+                    "Resource usage",
+                    {"{{host}} {{resource}}": f"({SATURATION}) * 100"},
+                    "%",
+                    width=THIRD,
+                    keep="highest",
+                ),
+                Panel(
+                    "Firing alerts", {"{{alertname}} {{host}}": f"{ALERTS} or vector(0)"}, width=WHOLE, keep="highest"
                 ),
             ],
         ),
         Row(
             "Failures",
             [
-                Panel("Scrape targets down", {"{{job}} {{host}}": "(1 - up) == 1 or vector(0)"}),
-                Panel("Firing alerts", {"{{alertname}} {{host}}": f"{ALERTS} or vector(0)"}),
+                Panel("Scrape targets down", {"{{job}} {{host}}": "(1 - up) == 1 or vector(0)"}, keep="highest"),
                 Panel(
                     "Failing Consul health checks",
                     {"{{service}} {{host}}": "max by (service, host) (sutazai_failing_checks) or vector(0)"},
-                    width=WHOLE,
+                    keep="highest",
                 ),
             ],
         ),
@@ -75,22 +68,23 @@ OVERVIEW = Dashboard(
             [
                 Panel(
                     "Request rate by status code",
-                    {"{{code}}": f"sum by (code) (rate(haproxy_backend_http_responses_total{GATEWAYS}[1m]))"},
+                    {"{{code}}": f"sum by (code) (rate(haproxy_backend_http_responses_total{GATEWAYS}[150s]))"},
                     "/s",
                     needs="load_balancers",
                     width=THIRD,
                 ),
                 Panel(
                     "Queue depth (ready messages)",
-                    {"{{queue}}": "topk(8, max by (queue) (rabbitmq_detailed_queue_messages_ready))"},
+                    {"{{queue}}": "max by (queue) (rabbitmq_detailed_queue_messages_ready)"},
+                    keep="highest",
                     needs="rabbitmq",
                     width=THIRD,
                 ),
                 Panel(
                     "Redis command latency (mean)",
                     {
-                        "{{host}}": "sum by (host) (rate(redis_commands_duration_seconds_total[1m]))"
-                        " / sum by (host) (rate(redis_commands_total[1m])) * 1000000"
+                        "{{host}}": "sum by (host) (rate(redis_commands_duration_seconds_total[150s]))"
+                        " / sum by (host) (rate(redis_commands_total[150s])) * 1000000"
                     },
                     "µs",
                     needs="redis",
@@ -103,8 +97,9 @@ OVERVIEW = Dashboard(
             [
                 Panel(
                     "Time until certificate expiry",
-                    {"{{host}}": "bottomk(5, consul_agent_tls_cert_expiry > 0) / 86400"},
+                    {"{{host}}": "(consul_agent_tls_cert_expiry != 0) / 86400"},
                     "days",
+                    keep="lowest",
                     width=THIRD,
                 ),
                 Panel(
@@ -135,18 +130,21 @@ HOSTS = Dashboard(
             [
                 Panel(
                     "CPU usage",
-                    {"{{host}}": 'sum by (host) (rate(node_cpu_seconds_total{mode!~"idle|iowait"}[1m]))'},
+                    {"{{host}}": 'sum by (host) (rate(node_cpu_seconds_total{mode!~"idle|iowait"}[150s]))'},
                     "cores",
+                    keep="highest",
                 ),
                 Panel(
                     "CPU pressure (PSI)",
-                    {"{{host}}": "rate(node_pressure_cpu_waiting_seconds_total[1m]) * 100"},
+                    {"{{host}}": "rate(node_pressure_cpu_waiting_seconds_total[150s]) * 100"},
                     "%",
+                    keep="highest",
                 ),
                 Panel(
                     "Memory usage",
                     {"{{host}}": "(1 - node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes) * 100"},
                     "%",
+                    keep="highest",
                 ),
                 Panel(
                     "Disk usage",
@@ -154,16 +152,21 @@ HOSTS = Dashboard(
                         "{{host}} {{mountpoint}}": f"(1 - node_filesystem_avail_bytes{DISKS} / node_filesystem_size_bytes) * 100"
                     },
                     "%",
+                    keep="highest",
                 ),
                 Panel(
                     "Disk write throughput",
-                    {"{{host}}": "sum by (host) (rate(node_disk_written_bytes_total[1m])) / 1048576"},
+                    {"{{host}}": "sum by (host) (rate(node_disk_written_bytes_total[150s])) / 1048576"},
                     "MiB/s",
+                    keep="highest",
                 ),
                 Panel(
                     "Network transmit throughput",
-                    {"{{host}}": 'sum by (host) (rate(node_network_transmit_bytes_total{device!="lo"}[1m])) / 1048576'},
+                    {
+                        "{{host}}": 'sum by (host) (rate(node_network_transmit_bytes_total{device!="lo"}[150s])) / 1048576'
+                    },
                     "MiB/s",
+                    keep="highest",
                 ),
             ],
         )
@@ -177,10 +180,10 @@ CONSUL = Dashboard(
         Row(
             "",
             [
-                Panel("Leader", {"{{host}}": "consul_server_isLeader == 1"}),
+                Panel("Role (1 = leader, 0 = follower)", {"{{host}}": "consul_server_isLeader"}),
                 Panel("Failure tolerance (autopilot)", {"servers": "max(consul_autopilot_failure_tolerance)"}),
-                Panel("Raft write rate", {"{{host}}": "rate(consul_raft_apply[1m])"}, "/s"),
-                Panel("Read query rate (RPC)", {"{{host}}": "rate(consul_rpc_query[1m])"}, "/s"),
+                Panel("Raft write rate", {"{{host}}": "rate(consul_raft_apply[150s])"}, "/s"),
+                Panel("Read query rate (RPC)", {"{{host}}": "rate(consul_rpc_query[150s])"}, "/s"),
             ],
         )
     ],
@@ -196,15 +199,17 @@ RABBITMQ = Dashboard(
                 Panel(
                     "Queue depth (ready messages)",
                     {"{{queue}}": "max by (queue) (rabbitmq_detailed_queue_messages_ready)"},
+                    keep="highest",
                 ),
                 Panel(
                     "Unacknowledged messages",
                     {"{{queue}}": "max by (queue) (rabbitmq_detailed_queue_messages_unacked)"},
+                    keep="highest",
                 ),
-                Panel("Consumers", {"{{queue}}": "max by (queue) (rabbitmq_detailed_queue_consumers)"}),
+                Panel("Consumers", {"{{queue}}": "max by (queue) (rabbitmq_detailed_queue_consumers)"}, keep="lowest"),
                 Panel(
                     "Publish rate",
-                    {"{{host}}": "sum by (host) (rate(rabbitmq_global_messages_received_total[1m]))"},
+                    {"{{host}}": "sum by (host) (rate(rabbitmq_global_messages_received_total[150s]))"},
                     "/s",
                 ),
                 Panel("Connections", {"{{host}}": "rabbitmq_connections"}),
@@ -222,15 +227,15 @@ REDIS = Dashboard(
         Row(
             "",
             [
-                Panel("Command rate", {"{{host}}": "rate(redis_commands_processed_total[1m])"}, "/s"),
+                Panel("Command rate", {"{{host}}": "rate(redis_commands_processed_total[150s])"}, "/s"),
                 Panel("Connected clients", {"{{host}}": "redis_connected_clients"}),
                 Panel("Memory usage", {"{{host}}": "redis_memory_used_bytes / 1048576"}, "MiB"),
                 Panel("Keys", {"{{host}}": "sum by (host) (redis_db_keys)"}),
                 Panel(
                     "Role (1 = master, 0 = replica)",
-                    {"{{host}}": 'max by (host) (redis_instance_info{role="master"}) or redis_up * 0'},
+                    {"{{host}}": 'max by (host) (redis_instance_info{role="master"}) or max by (host) (redis_up * 0)'},
                 ),
-                Panel("Evicted keys", {"{{host}}": "rate(redis_evicted_keys_total[1m])"}, "/s"),
+                Panel("Evicted keys", {"{{host}}": "rate(redis_evicted_keys_total[150s])"}, "/s"),
             ],
         )
     ],
@@ -244,14 +249,21 @@ POSTGRESQL = Dashboard(
         Row(
             "",
             [
-                Panel("Leader", {"{{name}}": "patroni_primary == 1"}),
-                Panel("Synchronous replica", {"{{name}}": "patroni_sync_standby == 1"}),
+                Panel("Role (1 = leader, 0 = replica)", {"{{name}}": "patroni_primary"}),
+                Panel("Synchronous replica (1 = yes)", {"{{name}}": "patroni_sync_standby"}),
                 Panel(
                     "WAL write rate",
-                    {"{{scope}}": "max by (scope) (rate(patroni_xlog_location[1m])) / 1048576"},
+                    {"{{scope}}": "max by (scope) (rate(patroni_xlog_location[150s])) / 1048576"},
                     "MiB/s",
                 ),
                 Panel("Replication lag", {"{{name}}": BEHIND}, "bytes"),
+                Panel("Client connections", {"{{host}}": "sutazai_postgresql_client_connections"}),
+                Panel("Commit rate", {"{{host}}": "sum by (host) (rate(pg_stat_database_xact_commit[5m]))"}, "/s"),
+                Panel("WAL files waiting for archiving", {"{{host}}": "sutazai_postgresql_wal_files_to_archive"}),
+                Panel(
+                    "Clients waiting in PgBouncer",
+                    {"{{host}}": "sum by (host) (pgbouncer_pools_client_waiting_connections)"},
+                ),
             ],
         )
     ],
@@ -267,16 +279,28 @@ EDGE = Dashboard(
             [
                 Panel(
                     "Request rate by status code",
-                    {"{{host}} {{code}}": f"rate(haproxy_backend_http_responses_total{GATEWAYS}[1m])"},
+                    {"{{host}} {{code}}": f"rate(haproxy_backend_http_responses_total{GATEWAYS}[150s])"},
                     "/s",
+                    keep="highest",
                 ),
                 Panel(
-                    "Latency (mean)",
-                    {"{{host}}": f"haproxy_backend_total_time_average_seconds{GATEWAYS} * 1000"},
+                    "Probe duration",
+                    {"from {{host}}": 'max by (host) (probe_duration_seconds{job="probe"}) * 1000'},
                     "ms",
                 ),
+                Panel(
+                    "Requests at Envoy gateways",
+                    {
+                        "{{host}} {{envoy_response_code_class}}xx": "sum by (host, envoy_response_code_class)"
+                        ' (rate(envoy_http_downstream_rq_xx{job="gateway"}[150s]))'
+                    },
+                    "/s",
+                    keep="highest",
+                ),
                 Panel("Healthy gateways", {"{{host}}": f"haproxy_backend_active_servers{GATEWAYS}"}),
-                Panel("Client connections", {"{{host}}": 'haproxy_frontend_current_sessions{proxy="edge"}'}),
+                Panel(
+                    "Client connections", {"{{host}}": 'haproxy_frontend_current_sessions{proxy="edge"}'}, width=WHOLE
+                ),
             ],
         )
     ],
@@ -290,25 +314,40 @@ AGENTS = Dashboard(
         Row(
             "",
             [
-                Panel("Request rate", {"{{route}}": "sum by (route) (rate(sutazai_agent_requests_total[1m]))"}, "/s"),
+                Panel(
+                    "Request rate",
+                    {"{{route}}": "sum by (route) (rate(sutazai_agent_requests_total[150s]))"},
+                    "/s",
+                    keep="highest",
+                ),
                 Panel(
                     "Latency (p99)",
                     {
-                        "{{route}}": "histogram_quantile(0.99, sum by (route, le) (rate(sutazai_agent_request_seconds_bucket[1m]))) * 1000"
+                        "{{route}}": "histogram_quantile(0.99, sum by (route, le) (rate(sutazai_agent_request_seconds_bucket[150s]))) * 1000"
                     },
                     "ms",
+                    keep="highest",
                 ),
-                Panel("In-flight requests", {"{{host}}": "sum by (host) (sutazai_agent_requests_in_flight)"}),
-                Panel("Running agents", {"{{host}}": "count by (host) (sutazai_agent_draining)"}),
+                Panel(
+                    "In-flight requests",
+                    {"{{host}}": "sum by (host) (sutazai_agent_requests_in_flight)"},
+                    keep="highest",
+                ),
+                Panel("Running agents", {"{{host}}": "count by (host) (sutazai_agent_draining)"}, keep="lowest"),
             ],
         ),
         Row(
             "Autoscaler",
             [
-                Panel("Current replicas", {"{{service}}": "max by (service) (sutazai_autoscaler_replicas)"}),
+                Panel(
+                    "Current replicas",
+                    {"{{service}}": "max by (service) (sutazai_autoscaler_replicas)"},
+                    keep="highest",
+                ),
                 Panel(
                     "Desired replicas by metric",
                     {"{{service}} {{metric}}": "max by (service, metric) (sutazai_autoscaler_wanted_replicas)"},
+                    keep="highest",
                 ),
             ],
         ),
@@ -325,16 +364,26 @@ MODELS = Dashboard(
             [
                 Panel(
                     "Request rate by status code",
-                    {"{{host}} {{code}}": f"rate(haproxy_backend_http_responses_total{MODELS_QUEUE}[1m])"},
+                    {"{{host}} {{code}}": f"rate(haproxy_backend_http_responses_total{MODELS_QUEUE}[150s])"},
                     "/s",
+                    keep="highest",
+                ),
+                Panel("Latency", {"median": latency(0.5, "5m"), "p99": latency(0.99, "5m")}, "s"),
+                Panel(
+                    "Token rate",
+                    {"{{model}} {{type}}": "sum by (model, type) (rate(sutazai_model_tokens_total[5m]))"},
+                    "/s",
+                    keep="highest",
                 ),
                 Panel(
-                    "Latency (mean)",
-                    {"{{host}}": f"haproxy_backend_total_time_average_seconds{MODELS_QUEUE}"},
-                    "s",
+                    "In-flight requests", {"{{host}}": f"haproxy_server_current_sessions{MODELS_QUEUE}"}, keep="highest"
                 ),
-                Panel("In-flight requests", {"{{host}}": f"haproxy_server_current_sessions{MODELS_QUEUE}"}),
-                Panel("Queued requests", {"{{host}}": f"haproxy_backend_current_queue{MODELS_QUEUE}"}),
+                Panel(
+                    "Queued requests",
+                    {"{{host}}": f"haproxy_backend_current_queue{MODELS_QUEUE}"},
+                    keep="highest",
+                    width=WHOLE,
+                ),
             ],
         )
     ],
@@ -350,7 +399,7 @@ TRACES = Dashboard(
             [
                 Panel(
                     "Received spans",
-                    {"{{host}}": 'sum by (host) (rate(otelcol_receiver_accepted_spans{job="otel-collector"}[1m]))'},
+                    {"{{host}}": 'sum by (host) (rate(otelcol_receiver_accepted_spans{job="otel-collector"}[150s]))'},
                     "/s",
                     "A span is the part of a request that one service handles.",
                 ),
@@ -365,4 +414,23 @@ TRACES = Dashboard(
     needs="tracing",
 )
 
-DASHBOARDS = (OVERVIEW, HOSTS, EDGE, AGENTS, MODELS, RABBITMQ, REDIS, POSTGRESQL, CONSUL, TRACES)
+BACKUPS = Dashboard(
+    "backups",
+    "Backups",
+    [
+        Row(
+            "",
+            [
+                Panel(
+                    "Age of the newest backup",
+                    {"{{component}} {{host}}": "component_host:sutazai_backup_age:seconds / 3600"},
+                    "h",
+                    width=WHOLE,
+                    keep="highest",
+                )
+            ],
+        )
+    ],
+)
+
+DASHBOARDS = (OVERVIEW, HOSTS, EDGE, AGENTS, MODELS, RABBITMQ, REDIS, POSTGRESQL, CONSUL, TRACES, BACKUPS)

@@ -6,10 +6,14 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ansible_collections.sutazai.platform.plugins.module_utils.reports import status_panels
 from ansible_collections.sutazai.platform.plugins.module_utils.reports.dashboard_contents import DASHBOARDS
 from ansible_collections.sutazai.platform.plugins.module_utils.reports.panels import WHOLE, Dashboard, Panel, Row
 
 PANEL_HEIGHT = 9  # in rows of Grafana's
+#: VictoriaMetrics' web UI draws only this many series of a panel, in alphabetical order.
+SERIES_LIMIT = 20
+EXTREMES = {"highest": "topk_max", "lowest": "bottomk_min"}
 
 
 def present(groups: Mapping[str, Sequence[str]]) -> list[Dashboard]:
@@ -33,20 +37,26 @@ def for_victoriametrics(dashboard: Dashboard) -> dict[str, Any]:
         "rows": [
             {
                 "title": row.title,
-                "panels": [
-                    {
-                        "title": panel.title,
-                        "description": panel.description,
-                        "unit": panel.unit,
-                        "expr": list(panel.expressions.values()),
-                        "alias": list(panel.expressions),
-                        "width": panel.width,
-                    }
-                    for panel in row.panels
-                ],
+                "panels": [graph_of_victoriametrics(panel) for panel in row.panels],
             }
             for row in dashboard.rows
         ],
+    }
+
+
+def graph_of_victoriametrics(panel: Panel) -> dict[str, Any]:
+    title, expressions = panel.title, list(panel.expressions.values())
+    if panel.keep:
+        each = SERIES_LIMIT // len(expressions)
+        title = f"{title}, {each} {panel.keep}"
+        expressions = [f"{EXTREMES[panel.keep]}({each}, {expression})" for expression in expressions]
+    return {
+        "title": title,
+        "description": panel.description,
+        "unit": panel.unit,
+        "expr": expressions,
+        "alias": list(panel.expressions),
+        "width": panel.width,
     }
 
 
@@ -67,9 +77,13 @@ def for_grafana(dashboard: Dashboard) -> dict[str, Any]:
             panels.append({**graph_of_grafana(panel), "gridPos": place})
             left += panel.width
         top += PANEL_HEIGHT
+    return page_of_grafana(dashboard.name, dashboard.title, panels)
+
+
+def page_of_grafana(name: str, title: str, panels: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     return {
-        "uid": f"sutazai-{dashboard.name}",
-        "title": dashboard.title,
+        "uid": f"sutazai-{name}",
+        "title": title,
         "tags": ["sutazai"],
         "schemaVersion": 39,
         "editable": False,
@@ -80,7 +94,7 @@ def for_grafana(dashboard: Dashboard) -> dict[str, Any]:
 
 
 def graph_of_grafana(panel: Panel) -> dict[str, Any]:
-    source = {"type": "prometheus", "uid": "sutazai-metrics"}
+    source = status_panels.SOURCE
     return {
         "type": "timeseries",
         "title": panel.title,
@@ -100,12 +114,12 @@ FORMS = {"victoriametrics": for_victoriametrics, "grafana": for_grafana}
 def dashboards(groups: Mapping[str, Sequence[str]], form: str) -> list[dict[str, str]]:
     """The files in display order. A file's name does not depend on the inventory."""
     names = [dashboard.name for dashboard in DASHBOARDS]
+    pages = {f"{names.index(each.name):02}-{each.name}": FORMS[form](each) for each in present(groups)}
+    if form == "grafana":
+        pages["status"] = page_of_grafana("status", "Status", status_panels.for_grafana(groups))
     return [
-        {
-            "name": f"{names.index(dashboard.name):02}-{dashboard.name}.json",
-            "content": json.dumps(FORMS[form](dashboard), indent=1, ensure_ascii=False) + "\n",
-        }
-        for dashboard in present(groups)
+        {"name": f"{name}.json", "content": json.dumps(page, indent=1, ensure_ascii=False) + "\n"}
+        for name, page in pages.items()
     ]
 
 

@@ -5,6 +5,8 @@ alertmanager_port: 9093
 alertmanager_cluster_port: 9094
 alertmanager_watchdog: {}
 alertmanager_routes: []
+alertmanager_external_url: "{{ __alertmanager_prometheus_url }}/user"
+alertmanager_templates: []
 alertmanager_repeat_hours: 4
 alertmanager_tls_ca_file: "{{ platform_tls_ca_file | default('/etc/sutazai/pki/ca.crt') }}"
 alertmanager_tls_cert_file: "{{ platform_tls_cert_file | default('/etc/sutazai/pki/host.crt') }}"

@@ -57,6 +57,15 @@ argument_specs:
             elements: dict
             required: true
             no_log: true
+      alertmanager_external_url:
+        description: URL that the title of a notification links to. The default is this host's status page, because Debian's Alertmanager has no web UI.
+        type: str
+        default: "{{ __alertmanager_prometheus_url }}/user"
+      alertmanager_templates:
+        description: Contents of notification template files, in Alertmanager's template language. Tag each entry with C(!unsafe).
+        type: list
+        elements: str
+        default: []
       alertmanager_repeat_hours:
         description: Interval at which the notification for a firing alert is repeated, in hours.
         type: int

@@ -3,7 +3,7 @@
   sutazai.platform.clustered_service:
     name: prometheus-alertmanager
     restart_paths: [/usr/bin/prometheus-alertmanager, "{{ __alertmanager_drop_in }}", "{{ __alertmanager_cluster_file }}"]
-    reload_paths: ["{{ __alertmanager_settings_file }}"]
+    reload_paths: ["{{ __alertmanager_settings_file }}", "{{ __alertmanager_template_file }}", "{{ __alertmanager_own_template_file }}"]
   register: __alertmanager_service
 
 - name: Restart Alertmanager if the configuration has changed

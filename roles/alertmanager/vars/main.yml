@@ -5,6 +5,11 @@ __alertmanager_cluster_file: /etc/prometheus/alertmanager-cluster.yml
 __alertmanager_client_file: /etc/prometheus/amtool-http.yml
 __alertmanager_drop_in: /etc/systemd/system/prometheus-alertmanager.service.d/sutazai.conf
 __alertmanager_host: "{{ '[' ~ alertmanager_address ~ ']' if ':' in alertmanager_address else alertmanager_address }}"
+__alertmanager_prometheus_url: >-
+  {{ hostvars[inventory_hostname].prometheus_external_url
+     | default('https://' ~ __alertmanager_host ~ ':' ~ hostvars[inventory_hostname].prometheus_port | default(9090)) }}
+__alertmanager_template_file: /etc/prometheus/alertmanager-platform.tmpl
+__alertmanager_own_template_file: /etc/prometheus/alertmanager-own.tmpl
 __alertmanager_peers: >-
   {%- for host in alertmanager_members if host != inventory_hostname -%}
   {%- set address = hostvars[host].platform_address %} --cluster.peer={{ '[' ~ address ~ ']' if ':' in address else address }}:{{ alertmanager_cluster_port -}}
@@ -14,6 +19,11 @@ __alertmanager_routed_receivers: "{{ alertmanager_routes | map(attribute='receiv
 __alertmanager_used_integrations: >-
   {{ (alertmanager_receivers + [alertmanager_watchdog] + __alertmanager_routed_receivers) | select('mapping') | map('list')
      | rejectattr(1, 'defined') | flatten | unique | list }}
+__alertmanager_invalid_matchers: >-
+  {{ alertmanager_routes | map(attribute='matchers') | flatten | reject('match', '^[{ ]*[A-Za-z_][A-Za-z0-9_]* *(=~|!~|!=|=(?!=))') | list }}
+__alertmanager_mail_servers: >-
+  {{ (alertmanager_receivers + [alertmanager_watchdog] + __alertmanager_routed_receivers) | select('mapping')
+     | selectattr('email.smarthost', 'defined') | map(attribute='email.smarthost') | map('string') | list }}
 # Debian 12 has Alertmanager 0.25, and Debian 13 has 0.28.
 __alertmanager_integrations: >-
   {{ ['discord', 'email', 'opsgenie', 'pagerduty', 'pushover', 'slack', 'sns', 'telegram', 'victorops', 'webex', 'webhook', 'wechat']
@@ -48,6 +58,8 @@ __alertmanager_own_routes: >-
   {%- endfor -%}
   {{ routes }}
 __alertmanager_settings:
+  # A later definition replaces an earlier one.
+  templates: ["{{ __alertmanager_template_file }}", "{{ __alertmanager_own_template_file }}"]
   route:
     receiver: people
     group_by: [alertname]
@@ -60,6 +72,7 @@ __alertmanager_settings:
   inhibit_rules:
     - {source_matchers: ['alertname="HostDown"'], target_matchers: ['alertname!="HostDown"'], equal: [host]}
     - {source_matchers: ['alertname="ConsulHasNoLeader"'], target_matchers: ['alertname=~"PostgreSQLHasNoLeader|ConsulDiscoveryStale"']}
+    - {source_matchers: ['alertname="ApiCertificateExpiryCritical"'], target_matchers: ['alertname="ApiCertificateExpiring"'], equal: [url]}
     # A receiver that fails cannot report its own failure, so the dead man's switch does.
     - {source_matchers: ['alertname="AlertmanagerFailedToSendAlerts"'], target_matchers: ['alertname="Watchdog"']}
   receivers: "{{ __alertmanager_named }}"
@@ -72,6 +85,8 @@ __alertmanager_watchdog_route:
   repeat_interval: 1m
 
 __alertmanager_files:
+  - {path: "{{ __alertmanager_template_file }}", content: "{{ lookup('ansible.builtin.file', 'notifications.tmpl') }}"}
+  - {path: "{{ __alertmanager_own_template_file }}", content: "{{ alertmanager_templates | join('\n') }}"}
   - {path: "{{ __alertmanager_web_file }}", content: "{{ {'tls_server_config': __alertmanager_server} | to_nice_yaml(indent=2) }}"}
   - path: "{{ __alertmanager_cluster_file }}"
     content: "{{ {'tls_server_config': __alertmanager_server, 'tls_client_config': __alertmanager_client} | to_nice_yaml(indent=2) }}"

@@ -5,4 +5,6 @@ backups_directory: "/var/backups/{{ backups_name }}"
 backups_writes: []
 backups_arguments: []
 backups_random_delay_seconds: 0
+backups_max_age_hours: 0
+backups_group: all
 backups_fetch_directory: ""

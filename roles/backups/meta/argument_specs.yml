@@ -60,6 +60,14 @@ argument_specs:
         description: Maximum random delay before a scheduled backup, so that hosts do not all start at the same time.
         type: int
         default: 0
+      backups_max_age_hours:
+        description: Age of the newest backup at which the alert C(BackupTooOld) fires, in hours. With 0, the alert does not fire.
+        type: int
+        default: 0
+      backups_group:
+        description: Inventory group of the component. A host that leaves the group no longer reports the age of its backups.
+        type: str
+        default: all
   run:
     short_description: Take a backup now
     description: Takes a backup now by starting the backup service. Fails if the backup fails. The backup is stored on the host.

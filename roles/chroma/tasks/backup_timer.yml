@@ -16,6 +16,8 @@
     backups_user: "{{ __chroma_user }}"
     backups_directory: "{{ __chroma_backup_directory }}"
     backups_arguments: ["{{ __chroma_local_port }}"]
+    backups_group: chroma
+    backups_max_age_hours: "{{ chroma_backup_max_age_hours }}"
     backups_keep: "{{ chroma_backup_keep }}"
     backups_schedule: "{{ chroma_backup_schedule }}"
     backups_random_delay_seconds: "{{ chroma_backup_random_delay_seconds }}"

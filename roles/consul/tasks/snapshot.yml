@@ -19,6 +19,8 @@
     backups_user: consul
     backups_directory: "{{ __consul_backup_directory }}"
     backups_arguments: ["{{ __consul_binary }}", "{{ __consul_url }}", "{{ __consul_configuration }}/snapshot.token"]
+    backups_group: consul_servers
+    backups_max_age_hours: "{{ consul_backup_max_age_hours }}"
     backups_keep: "{{ consul_snapshot_keep }}"
     backups_schedule: "{{ consul_snapshot_schedule }}"
     backups_random_delay_seconds: "{{ consul_snapshot_random_delay_seconds }}"

@@ -1,5 +1,7 @@
 ---
 docker_data_directory: /var/lib/docker
+docker_log_driver: >-
+  {{ 'journald' if groups['logs'] | default([]) and not docker_extra_settings | intersect(['log-driver', 'log-opts']) else 'json-file' }}
 docker_log_max_size: 10m
 docker_log_max_files: 3
 docker_open_files: 65536

@@ -12,6 +12,14 @@ argument_specs:
         description: Directory in which Docker stores images, containers and volumes (C(data-root)).
         type: path
         default: /var/lib/docker
+      docker_log_driver:
+        description: >-
+          Default logging driver of the containers. Only V(journald) reaches the central logs. The two settings for log files apply only to
+          V(json-file).
+        type: str
+        choices: [journald, json-file]
+        default: >-
+          {{ 'journald' if groups['logs'] | default([]) and not docker_extra_settings | intersect(['log-driver', 'log-opts']) else 'json-file' }}
       docker_log_max_size:
         description: Size at which a container's log file is rotated, for example V(10m).
         type: str

@@ -4,12 +4,14 @@ __docker_configuration: /etc/docker/daemon.json
 __docker_restart_paths:
   - "{{ __docker_drop_in }}"
   - "{{ __docker_configuration }}"
+__docker_container_name: !unsafe "{{.Name}}"
+__docker_log_rotation:
+  max-size: "{{ docker_log_max_size }}"
+  max-file: "{{ docker_log_max_files | string }}"
 __docker_settings:
   data-root: "{{ docker_data_directory }}"
-  log-driver: json-file
-  log-opts:
-    max-size: "{{ docker_log_max_size }}"
-    max-file: "{{ docker_log_max_files | string }}"
+  log-driver: "{{ docker_log_driver }}"
+  log-opts: "{{ {'tag': __docker_container_name} if docker_log_driver == 'journald' else __docker_log_rotation }}"
   live-restore: false
   default-ulimits:
     nofile: {Name: nofile, Soft: "{{ docker_open_files }}", Hard: "{{ docker_open_files }}"}

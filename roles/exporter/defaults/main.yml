@@ -5,6 +5,7 @@ exporter_port: "{{ __exporter_program.port }}"
 exporter_url: ""
 exporter_user: ""
 exporter_password: ""
+exporter_modules: {}
 exporter_tls_ca_file: "{{ platform_tls_ca_file | default('/etc/sutazai/pki/ca.crt') }}"
 exporter_tls_cert_file: "{{ platform_tls_cert_file | default('/etc/sutazai/pki/host.crt') }}"
 exporter_tls_key_file: "{{ platform_tls_key_file | default('/etc/sutazai/pki/host.key') }}"

@@ -14,12 +14,23 @@
 - name: Configure the exporter to require client certificates
   sutazai.platform.files:
     files: "{{ __exporter_files }}"
-  no_log: "{{ exporter_password | length > 0 }}"
+  no_log: "{{ exporter_password | length > 0 or exporter_modules | length > 0 }}"
+
+- name: Collect the metrics of backups, PgBouncer and the log shipper
+  when: exporter_of == 'host'
+  block:
+    - name: Install the host metrics script and its timer
+      sutazai.platform.files:
+        files: "{{ __exporter_script_files }}"
+
+    - name: Start the host metrics timer
+      sutazai.platform.clustered_service:
+        name: sutazai-host-metrics.timer
 
 - name: Start and enable the exporter
   sutazai.platform.clustered_service:
     name: "{{ __exporter_unit }}"
-    restart_paths: ["/usr/bin/{{ __exporter_program.package }}", "{{ __exporter_drop_in }}", "{{ __exporter_program.settings_file }}"]
+    restart_paths: "{{ ['/usr/bin/' ~ __exporter_program.package, __exporter_drop_in] + __exporter_files | map(attribute='path') }}"
   register: __exporter_service
 
 - name: Restart the exporter if the configuration has changed

@@ -14,7 +14,8 @@ __exporter_known:
     # Without what nobody looks at: by default it costs ten times as much.
     arguments: >-
       --web.listen-address={{ __exporter_listen }} --web.config.file={{ __exporter_program.settings_file }}
-      --collector.disable-defaults {% for name in __exporter_collectors %} --collector.{{ name }}{% endfor %}{{ __exporter_textfile }}
+      --collector.disable-defaults {% for name in __exporter_collectors %} --collector.{{ name }}{% endfor %}
+      --collector.textfile.directory={{ __exporter_text_directory }}
       --collector.filesystem.mount-points-exclude={{ __exporter_ignored_mounts }}
       --collector.systemd.enable-restarts-metrics --collector.systemd.unit-include=({{ __exporter_watched_units | join('|') }})[.]service
   redis:
@@ -30,16 +31,47 @@ __exporter_known:
       -tls-server-key-file={{ exporter_tls_key_file }} -tls-server-ca-cert-file={{ exporter_tls_ca_file }}
       -redis.addr={{ exporter_url }} -redis.user={{ exporter_user }} -redis.password-file={{ __exporter_program.settings_file }}
       -tls-ca-cert-file={{ exporter_tls_ca_file }} -tls-client-cert-file={{ exporter_tls_cert_file }} -tls-client-key-file={{ exporter_tls_key_file }}
-__exporter_collectors: [cpu, diskstats, filefd, filesystem, loadavg, meminfo, netdev, pressure, stat, systemd, time, timex, uname, vmstat]
+  postgresql:
+    package: prometheus-postgres-exporter
+    port: 9187
+    settings_file: /etc/prometheus-postgres-exporter.yml
+    settings: "{{ {'tls_server_config': __exporter_tls} | to_nice_yaml(indent=2) }}"
+    shows: pg_up 1
+    environment: ["DATA_SOURCE_NAME={{ exporter_url }}"]
+    files: [{path: "{{ __exporter_queries_file }}", content: "{{ lookup('ansible.builtin.file', 'postgresql-queries.yml') }}"}]
+    arguments: >-
+      --web.listen-address={{ __exporter_listen }} --web.config.file=/etc/prometheus-postgres-exporter.yml
+      --extend.query-path={{ __exporter_queries_file }}
+  probe:
+    package: prometheus-blackbox-exporter
+    port: 9115
+    settings_file: /etc/prometheus-blackbox-exporter.yml
+    settings: "{{ {'tls_server_config': __exporter_tls} | to_nice_yaml(indent=2) }}"
+    shows: blackbox_exporter_config_last_reload_successful 1
+    files:
+      - {path: "{{ __exporter_modules_file }}", content: "{{ {'modules': exporter_modules} | to_nice_yaml(indent=2) }}", group: prometheus, mode: "0640"}
+    arguments: >-
+      --web.listen-address={{ __exporter_listen }} --web.config.file=/etc/prometheus-blackbox-exporter.yml --config.file={{ __exporter_modules_file }}
+      --log.level=warn
+__exporter_queries_file: /etc/prometheus-postgres-queries.yml
+__exporter_modules_file: /etc/prometheus-blackbox-modules.yml
+__exporter_collectors: [cpu, diskstats, filefd, filesystem, loadavg, meminfo, netdev, pressure, stat, systemd, textfile, time, timex, uname, vmstat]
 # Debian's default also excludes /mnt and /media, where data disks are often mounted. systemd reads $$ as $.
 __exporter_ignored_mounts: ^/(dev|proc|run|sys|var/lib/docker/.+|var/lib/containers/storage/.+)($$|/)
-# The role offsite writes its metrics to this directory.
-__exporter_textfile: >-
-  {{ ' --collector.textfile --collector.textfile.directory=/var/lib/sutazai-metrics' if platform_backup_bucket | default('') else '' }}
+# host_metrics.py and the role offsite write their metrics to this directory.
+__exporter_text_directory: /var/lib/sutazai-metrics
 # What a timer starts, and daemons that nobody can ask. Each further unit makes this dearer.
 __exporter_watched_units: [".*backup.*", consul-snapshot, patroni-partitions, "pgbackrest.*", "sutazai.*", "celery-worker@.*", keepalived]
-__exporter_files:
-  - {path: "{{ __exporter_program.settings_file }}", content: "{{ __exporter_program.settings }}", group: prometheus, mode: "0640"}
+# The settings file comes last, because the unit can start as soon as that file exists.
+__exporter_files: "{{ __exporter_program.files | default([]) + [__exporter_settings] }}"
+__exporter_settings: {path: "{{ __exporter_program.settings_file }}", content: "{{ __exporter_program.settings }}", group: prometheus, mode: "0640"}
+__exporter_script: /usr/local/lib/sutazai/host-metrics
+__exporter_script_files:
+  - {path: "{{ __exporter_text_directory }}", state: directory, mode: "0755"}
+  - {path: "{{ __exporter_script | dirname }}", state: directory, mode: "0755"}
+  - {path: "{{ __exporter_script }}", content: "{{ lookup('ansible.builtin.file', 'host_metrics.py') }}"}
+  - {path: /etc/systemd/system/sutazai-host-metrics.service, content: "{{ lookup('sutazai.platform.template', 'host-metrics.service.j2') }}"}
+  - {path: /etc/systemd/system/sutazai-host-metrics.timer, content: "{{ lookup('sutazai.platform.template', 'host-metrics.timer.j2') }}"}
 __exporter_tls:
   cert_file: "{{ exporter_tls_cert_file }}"
   key_file: "{{ exporter_tls_key_file }}"

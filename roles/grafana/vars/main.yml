@@ -3,6 +3,8 @@ __grafana_architecture: "{{ {'aarch64': 'arm64'}.get(ansible_facts['architecture
 __grafana_package: /opt/sutazai/grafana/current.deb
 __grafana_configuration: /etc/grafana
 __grafana_settings_file: "{{ __grafana_configuration }}/grafana.ini"
+__grafana_password_file: "{{ __grafana_configuration }}/admin-password"
+__grafana_interval_seconds: "{{ hostvars[__grafana_monitoring_host].prometheus_interval_seconds | default(10) }}"
 __grafana_provisioning: "{{ __grafana_configuration }}/provisioning"
 __grafana_dashboards: "{{ __grafana_configuration }}/dashboards"
 __grafana_drop_in: /etc/systemd/system/grafana-server.service.d/sutazai.conf
@@ -18,7 +20,14 @@ __grafana_own_settings:
     cert_file: "{{ grafana_tls_cert_file }}"
     cert_key: "{{ grafana_tls_key_file }}"
     certs_watch_interval: 60s
-  security: {cookie_secure: true, disable_gravatar: true, strict_transport_security: true}
+  security:
+    cookie_secure: true
+    disable_gravatar: true
+    strict_transport_security: true
+    # Otherwise, a new database has the password admin until the role resets it.
+    admin_password: "$__file{{ '{' ~ __grafana_password_file ~ '}' }}"
+  # Otherwise, Grafana downloads plugins from grafana.com at each start.
+  plugins: {preinstall_disabled: true}
   # It tells nobody outside of the platform anything.
   analytics: {reporting_enabled: false, check_for_updates: false, check_for_plugin_updates: false, feedback_links_enabled: false}
   snapshots: {external_enabled: false}
@@ -41,7 +50,7 @@ __grafana_metrics_source:
   editable: false
   basicAuth: true
   basicAuthUser: "{{ grafana_metrics_user }}"
-  jsonData: {httpMethod: POST, timeInterval: 10s, tlsAuthWithCACert: true, manageAlerts: false}
+  jsonData: {httpMethod: POST, timeInterval: "{{ __grafana_interval_seconds }}s", tlsAuthWithCACert: true, manageAlerts: false}
   secureJsonData:
     basicAuthPassword: "{{ grafana_metrics_password | replace('$', '$$') }}"
     tlsCACert: "$__file{{ '{' ~ grafana_tls_ca_file ~ '}' }}"
@@ -57,10 +66,26 @@ __grafana_alerts_source:
     tlsCACert: "$__file{{ '{' ~ grafana_tls_ca_file ~ '}' }}"
     tlsClientCert: "$__file{{ '{' ~ grafana_tls_cert_file ~ '}' }}"
     tlsClientKey: "$__file{{ '{' ~ grafana_tls_key_file ~ '}' }}"
+__grafana_jaeger: "{{ hostvars[groups['tracing'] | first] }}"
+__grafana_traces_source:
+  name: Traces
+  uid: sutazai-traces
+  type: jaeger
+  access: proxy
+  url: "https://jaeger.service.consul:{{ __grafana_jaeger.jaeger_port | default(16686) }}"
+  editable: false
+  basicAuth: true
+  basicAuthUser: "{{ __grafana_jaeger.jaeger_user | default('operator') }}"
+  jsonData: {tlsAuthWithCACert: true}
+  secureJsonData:
+    basicAuthPassword: "{{ __grafana_jaeger.jaeger_password | replace('$', '$$') }}"
+    tlsCACert: "$__file{{ '{' ~ grafana_tls_ca_file ~ '}' }}"
 __grafana_sources:
   apiVersion: 1
   prune: true
-  datasources: "{{ [__grafana_metrics_source] + ([__grafana_alerts_source] if grafana_alertmanager_url else []) }}"
+  datasources: >-
+    {{ [__grafana_metrics_source] + ([__grafana_alerts_source] if grafana_alertmanager_url else [])
+       + ([__grafana_traces_source] if groups['tracing'] | default([]) else []) }}
 __grafana_providers:
   apiVersion: 1
   providers:
@@ -72,6 +97,7 @@ __grafana_secret_files:
     content: "{{ __grafana_sources | to_nice_yaml(indent=2, sort_keys=false) }}"
     group: grafana
     mode: "0640"
+  - {path: "{{ __grafana_password_file }}", content: "{{ grafana_admin_password }}", group: grafana, mode: "0640"}
 __grafana_files: "{{ __grafana_own_files + __grafana_dashboard_files }}"
 __grafana_own_files:
   - {path: "{{ __grafana_drop_in | dirname }}", state: directory, mode: "0755"}
@@ -81,6 +107,12 @@ __grafana_own_files:
     content: "{{ __grafana_providers | to_nice_yaml(indent=2, sort_keys=false) }}"
     group: grafana
     mode: "0640"
+  - path: "{{ platform_tls_directory | default('/etc/sutazai/pki') }}/reload.d/grafana"
+    content: |
+      #!/bin/sh
+      # Grafana reads the client certificate for Alertmanager only when it starts.
+      exec systemctl try-restart grafana-server
+    mode: "0755"
   - {path: "{{ __grafana_dashboards }}", state: directory, group: grafana, mode: "0755"}
 __grafana_dashboard_files: >-
   {%- set files = [] -%}

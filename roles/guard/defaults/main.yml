@@ -1,5 +1,7 @@
 ---
 guard_users: []
+guard_headers: {}
+guard_close_on_error: false
 guard_settings: ""
 guard_settings_secret: false
 guard_extra_files: []

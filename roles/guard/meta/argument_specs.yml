@@ -72,6 +72,16 @@ argument_specs:
             type: str
             required: true
             no_log: true
+      guard_headers:
+        description: Headers that the proxy sets in every request to the backend. A value must not contain a single quote.
+        type: dict
+        default: {}
+      guard_close_on_error:
+        description: >-
+          Whether to close the connection without a response if the backend is down or returns 429 or a 5xx status. Use this option for clients that
+          retry only after a connection error. It does not apply to queued rules.
+        type: bool
+        default: false
       guard_settings:
         description: Complete HAProxy configuration, for cases that O(main:guard_rules) cannot express. If set, the rules are ignored.
         type: str

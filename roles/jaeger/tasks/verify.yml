@@ -12,7 +12,7 @@
         url_password: "{{ jaeger_password }}"
         force_basic_auth: true
       register: __jaeger_state
-      until: __jaeger_state.json is defined and __jaeger_state.status == 200
+      until: __jaeger_state.status | default(-1) == 200
       retries: "{{ jaeger_wait_seconds }}"
       delay: 1
       no_log: true

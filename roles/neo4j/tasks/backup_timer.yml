@@ -13,5 +13,7 @@
       - "{{ neo4j_data_directory }}"
       - "{{ neo4j_version }}"
       - "{{ 'online' if __neo4j_clustered else 'paused' if __neo4j_paired else 'stopped' }}"
+    backups_group: neo4j
+    backups_max_age_hours: "{{ neo4j_backup_max_age_hours }}"
     backups_keep: "{{ neo4j_backup_keep }}"
     backups_schedule: "{{ neo4j_backup_schedule }}"

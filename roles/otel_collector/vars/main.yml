@@ -33,11 +33,14 @@ __otel_collector_settings:
       recreate: true
       compaction: {directory: "{{ otel_collector_data_directory }}", on_start: true, on_rebound: true, cleanup_on_start: true}
   receivers: {otlp: {protocols: {http: {endpoint: "127.0.0.1:{{ __otel_collector_ports.spans }}"}}}}
-  processors: {memory_limiter: {check_interval: 1s, limit_mib: "{{ __otel_collector_mebibytes | int }}"}}
+  processors:
+    memory_limiter: {check_interval: 1s, limit_mib: "{{ __otel_collector_mebibytes | int }}"}
+    # Keeps the error of one full queue from the sender, whose retries would give the other destinations duplicates.
+    batch: {timeout: 50ms}
   exporters: "{{ __otel_collector_exporters }}"
   service:
     extensions: [health_check, file_storage]
-    pipelines: {traces: {receivers: [otlp], processors: [memory_limiter], exporters: "{{ __otel_collector_exporters | list }}"}}
+    pipelines: {traces: {receivers: [otlp], processors: [memory_limiter, batch], exporters: "{{ __otel_collector_exporters | list }}"}}
     telemetry:
       metrics:
         level: normal

@@ -29,9 +29,18 @@
       login_port: "{{ patroni_postgresql_port }}"
       login_user: "{{ patroni_superuser }}"
     community.postgresql.postgresql_ext: *login
+    community.postgresql.postgresql_membership: *login
     sutazai.platform.postgresql_partition: *login
     sutazai.platform.postgresql_additions: *login
   block:
+    - name: Grant pg_monitor to the exporter's user
+      community.postgresql.postgresql_membership:
+        groups: [pg_monitor]
+        target_roles: "{{ __patroni_metrics_users | map(attribute='name') }}"
+        fail_on_role: "{{ not ansible_check_mode }}"
+        login_db: postgres
+      when: __patroni_metrics_users | length > 0
+
     - name: Create the databases
       community.postgresql.postgresql_db:
         name: "{{ item.name }}"

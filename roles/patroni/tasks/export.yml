@@ -37,7 +37,7 @@
         query: "{{ lookup('ansible.builtin.file', 'export.sql') }}"
         named_args:
           own_accounts: "{{ ([patroni_rewind_user, patroni_replication_user, patroni_superuser, 'pgbouncer_auth', __patroni_agent_memory_name]
-                            + __patroni_history_users | map(attribute='name') | list) | join(',') }}"
+                            + ['sutazai_metrics'] + __patroni_history_users | map(attribute='name') | list) | join(',') }}"
       register: __patroni_objects
 
     - name: Read the extensions of each database

@@ -9,7 +9,9 @@
     login_unix_socket: "{{ __patroni_socket_directory }}"
     login_port: "{{ patroni_postgresql_port }}"
     login_user: "{{ patroni_superuser }}"
-  loop: "{{ __patroni_accounts + patroni_users | reject('in', __patroni_users_absent) | list + __patroni_history_users + __patroni_agent_memory_users }}"
+  loop: >-
+    {{ __patroni_accounts + patroni_users | reject('in', __patroni_users_absent) | list + __patroni_history_users + __patroni_agent_memory_users
+       + __patroni_metrics_users }}
   loop_control:
     label: "{{ item.name }}"
   delegate_to: "{{ __patroni_cluster.leader }}"

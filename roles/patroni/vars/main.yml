@@ -35,6 +35,10 @@ __patroni_hba_default: >-
   {{ lines + ['host all ' ~ [patroni_superuser, patroni_replication_user, patroni_rewind_user] | join(',') ~ ' all reject',
               'hostssl all all 127.0.0.1/32 scram-sha-256'] }}
 
+# The exporter runs as the system user prometheus, and connects through the socket without a password.
+__patroni_metrics_users: "{{ [{'name': 'sutazai_metrics', 'connection_limit': 5}] if groups['monitoring'] | default([]) else [] }}"
+__patroni_hba_metrics: "{{ ['local postgres sutazai_metrics peer map=metrics'] if __patroni_metrics_users else [] }}"
+
 # PUBLIC may connect to most databases, so these rules confine each application's role to the database of the same name.
 __patroni_hba_applications: >-
   {{ patroni_hba_application_sources | map('regex_replace', '^', 'hostssl sameuser +sutazai_applications ')

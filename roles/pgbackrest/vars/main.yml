@@ -57,6 +57,12 @@ __pgbackrest_timer_files: >-
   {{ files }}
 __pgbackrest_repository_files:
   - {path: "{{ pgbackrest_repository_directory }}", state: directory, owner: postgres, group: postgres, mode: "0750"}
+  # The role exporter reports the age of the newest backup. Only a complete backup has a manifest.
+  - {path: /etc/sutazai/metrics.d, state: directory, mode: "0755"}
+  - path: /etc/sutazai/metrics.d/postgresql-backup.json
+    content: >-
+      {{ {'kind': 'backup', 'component': 'postgresql', 'group': 'backup', 'max_age_seconds': pgbackrest_max_age_hours | int * 3600,
+          'pattern': pgbackrest_repository_directory ~ '/backup/' ~ pgbackrest_stanza ~ '/2*/backup.manifest'} | to_json }}
   - path: "{{ __pgbackrest_timer }}@.service"
     content: "{{ lookup('sutazai.platform.template', 'backup.service.j2') }}"
   - {path: "{{ __pgbackrest_gap_program | dirname }}", state: directory, mode: "0755"}

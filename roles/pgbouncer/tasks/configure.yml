@@ -10,6 +10,12 @@
       - path: "{{ pgbouncer_tls_reload_directory }}/pgbouncer"
         content: "{{ lookup('sutazai.platform.template', 'reload-certificates.j2') }}"
         mode: "0755"
+      # The role exporter reports the pools.
+      - {path: /etc/sutazai/metrics.d, state: directory, mode: "0755"}
+      - path: /etc/sutazai/metrics.d/pgbouncer.json
+        content: >-
+          {{ {'kind': 'pgbouncer', 'group': 'postgresql', 'user': 'postgres', 'socket_directory': __pgbouncer_socket_directory,
+              'port': pgbouncer_port | int} | to_json }}
       - path: "{{ __pgbouncer_configuration_directory }}/userlist.txt"
         content: "{{ lookup('sutazai.platform.template', 'userlist.txt.j2') }}"
         owner: postgres

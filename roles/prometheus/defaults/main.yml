@@ -18,6 +18,12 @@ prometheus_stores: >-
      | map('regex_replace', '^(.*:.*)$', '[\1]') | map('regex_replace', '$', ':8428') | list }}
 prometheus_store_user: operator
 prometheus_store_password: "{{ prometheus_password }}"
+prometheus_external_url: "https://{{ __prometheus_host }}:{{ prometheus_port }}"
+prometheus_latency_objective_seconds: 120
+prometheus_probe_urls: "{{ __prometheus_edge_urls }}"
+prometheus_probe_key: ""
+prometheus_probe_ca_file: "{{ '' if __prometheus_edge_has_own_certificate else prometheus_tls_ca_file }}"
+prometheus_probe_server_name: "{{ __prometheus_edge_name if __prometheus_edge_has_own_certificate else '' }}"
 prometheus_extra_rules: []
 prometheus_extra_jobs: []
 prometheus_tls_ca_file: "{{ platform_tls_ca_file | default('/etc/sutazai/pki/ca.crt') }}"

@@ -168,6 +168,29 @@ def healthy_instances(checks: list[dict[str, Any]]) -> str:
     return "\n".join(lines) + "\n"
 
 
+def healthy_hosts(checks: list[dict[str, Any]]) -> str:
+    """Metrics for the status page. A service is healthy on a host if the host and one instance there have no critical check."""
+    critical = {
+        (check["Node"], check["ServiceID"])
+        for check in checks
+        if check["Status"] == "critical" and check["Notes"] != NO_FAULT
+    }
+    healthy: dict[tuple[str, str], bool] = {}
+    for check in checks:
+        if check["ServiceName"]:
+            host, key = check["Node"], (check["ServiceName"], check["Node"])
+            healthy[key] = healthy.get(key) or not critical & {(host, ""), (host, check["ServiceID"])}
+    lines = [
+        "# HELP sutazai_service_healthy Whether the service has a healthy instance on the host.",
+        "# TYPE sutazai_service_healthy gauge",
+        *(
+            f'sutazai_service_healthy{{host="{host}",service="{name}"}} {healthy[name, host]:d}'
+            for name, host in healthy
+        ),
+    ]
+    return "\n".join(lines) + "\n"
+
+
 def serve(address: str, render: Callable[[], str]) -> ThreadingHTTPServer:
     """For this host's Prometheus; 503 while nothing is known."""
 
@@ -192,7 +215,7 @@ def serve(address: str, render: Callable[[], str]) -> ThreadingHTTPServer:
 def main() -> None:
     url, token_file, targets_file, address, *options = sys.argv[1:]
     consul = Consul(url, token_file)
-    known = {"checks": "", "applications": ""}
+    known = {"checks": ""}
 
     def write_targets(services: dict[str, Any]) -> None:
         if not services:  # Consul itself is always there
@@ -201,17 +224,14 @@ def main() -> None:
         found = [target for each in instances for target in targets(each)]
         write(targets_file, json.dumps(found, indent=1, sort_keys=True) + "\n")
 
-    def keep_checks(critical: list[dict[str, Any]]) -> None:
-        known["checks"] = failing(critical)
+    def keep_checks(checks: list[dict[str, Any]]) -> None:
+        critical = [check for check in checks if check["Status"] == "critical"]
+        applications = healthy_instances(checks) if "--applications" in options else ""
+        known["checks"] = failing(critical) + healthy_hosts(checks) + applications
 
-    def keep_applications(checks: list[dict[str, Any]]) -> None:
-        known["applications"] = healthy_instances(checks)
-
-    serve(address, lambda: known["checks"] and known["checks"] + known["applications"] + consul.metrics())
+    serve(address, lambda: known["checks"] and known["checks"] + consul.metrics())
     threading.Thread(target=consul.poll_leader, daemon=True).start()
-    if "--applications" in options:
-        threading.Thread(target=consul.follow, args=("health/state/any", keep_applications), daemon=True).start()
-    threading.Thread(target=consul.follow, args=("health/state/critical", keep_checks), daemon=True).start()
+    threading.Thread(target=consul.follow, args=("health/state/any", keep_checks), daemon=True).start()
     consul.follow("catalog/services", write_targets)
 
 

@@ -8,6 +8,7 @@ argument_specs:
         rules. If one host is lost, only the metrics stored on that host are lost.
       - Services with the Consul metadata C(metrics_port) are discovered automatically. The Consul agents are static targets from the inventory, so
         Prometheus can detect a host that is down.
+      - Serves the status page at C(/user/), and probes the API with the blackbox exporter.
       - See C(docs/alerts.md) for the runbook of each alert.
     options: &options
       prometheus_members:
@@ -76,13 +77,49 @@ argument_specs:
         type: str
         default: "{{ prometheus_password }}"
         no_log: true
+      prometheus_external_url:
+        description: >-
+          URL at which operators' browsers reach this instance, without a path. Links in notifications start with it. The default is the host's
+          address and port.
+        type: str
+        default: "https://{{ __prometheus_host }}:{{ prometheus_port }}"
+      prometheus_latency_objective_seconds:
+        description: Time within which 99 % of the requests to models must be complete, including the whole stream.
+        type: int
+        choices: [1, 5, 10, 30, 60, 120, 300, 600]
+        default: 120
+      prometheus_probe_urls:
+        description: >-
+          URLs that each monitoring host requests every 15 seconds. The default is C(/v1/models) at the virtual IP address, or else at each load
+          balancer.
+        type: list
+        elements: str
+        default: "{{ __prometheus_edge_urls }}"
+      prometheus_probe_key:
+        description: API key of the probe. Without a key, the probe accepts the status 401, and so tests only the load balancers.
+        type: str
+        no_log: true
+        default: ""
+      prometheus_probe_ca_file:
+        description: >-
+          CA bundle that verifies the load balancers' certificate. If empty, the host's trust store is used. That is the default if
+          C(haproxy_tls_cert_file) is set.
+        type: str
+        default: "{{ '' if __prometheus_edge_has_own_certificate else prometheus_tls_ca_file }}"
+      prometheus_probe_server_name:
+        description: >-
+          Name that the load balancers' certificate must have. If empty, it must have the probed address. With C(haproxy_tls_cert_file), the default
+          is the name in C(platform_edge_url).
+        type: str
+        default: "{{ __prometheus_edge_name if __prometheus_edge_has_own_certificate else '' }}"
       prometheus_extra_rules:
         description: Additional rule groups, in Prometheus format.
         type: list
         elements: dict
         default: []
       prometheus_extra_jobs:
-        description: Additional C(scrape_configs) entries, in Prometheus format.
+        description: >-
+          Additional C(scrape_configs) entries, in Prometheus format. Debian's build lacks most service discoveries, such as C(consul_sd_configs).
         type: list
         elements: dict
         default: []

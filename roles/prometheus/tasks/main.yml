@@ -11,6 +11,12 @@
     file: register.yml
     apply: {tags: [prometheus, prometheus_register]}
   tags: [prometheus, prometheus_register]
+- name: Install the blackbox exporter
+  ansible.builtin.include_tasks:
+    file: probe.yml
+    apply: {tags: [prometheus, prometheus_configure]}
+  when: prometheus_probe_urls | length > 0
+  tags: [prometheus, prometheus_configure]
 - name: Configure Prometheus
   ansible.builtin.import_tasks: configure.yml
   tags: [prometheus, prometheus_configure]

@@ -17,6 +17,15 @@
       otherwise: prometheus_password must not exceed 72 bytes, the limit of bcrypt. Set a shorter password.
     - holds: "{{ 5 <= prometheus_interval_seconds | int <= 60 }}"
       otherwise: prometheus_interval_seconds must be between 5 and 60, but is {{ prometheus_interval_seconds }}.
+    - holds: "{{ prometheus_external_url is match('^https://[][A-Za-z0-9.:-]+$') }}"
+      otherwise: prometheus_external_url must be an https:// URL without a path or a final slash, but is {{ prometheus_external_url or 'empty' }}.
+    - holds: "{{ prometheus_probe_urls | reject('match', '^https://') | length == 0 }}"
+      otherwise: >-
+        prometheus_probe_urls must contain only https:// URLs. Invalid: {{ prometheus_probe_urls | reject('match', '^https://') | join(', ') }}
+    - holds: "{{ prometheus_extra_jobs | selectattr('consul_sd_configs', 'defined') | length == 0 }}"
+      otherwise: >-
+        prometheus_extra_jobs must not use consul_sd_configs, which Debian's Prometheus lacks. Register the service with the Consul metadata
+        metrics_port instead.
     - holds: "{{ prometheus_retention_days | int >= 1 }}"
       otherwise: prometheus_retention_days must be at least 1, but is {{ prometheus_retention_days }}.
     - holds: "{{ __prometheus_disk_bytes | int == 0 or prometheus_retention_max_bytes | int <= __prometheus_disk_bytes | int * 0.9 }}"

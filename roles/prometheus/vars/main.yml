@@ -37,6 +37,8 @@ __prometheus_static: >-
   {%- set jobs = {} -%}
   {%- for job, hosts, port in [('prometheus', prometheus_members, prometheus_port), ('consul', prometheus_hosts, 8501),
                                ('hosts', prometheus_hosts, exporter_port | default(9100)),
+                               ('probe', prometheus_members, __prometheus_probe_port),
+                               ('postgresql', groups['postgresql'] | default([]), 9187),
                                ('victoriametrics', groups['victoriametrics'] | default([]),
                                 prometheus_stores | map('regex_replace', '^.*:', '') | first | default('8428'))] -%}
   {%- set targets = [] -%}
@@ -63,7 +65,9 @@ __prometheus_settings:
     alert_relabel_configs: [{regex: replica, action: labeldrop}]
     alertmanagers:
       - {scheme: https, tls_config: "{{ __prometheus_tls }}", static_configs: [{targets: "{{ prometheus_alertmanagers }}"}]}
-  scrape_configs: "{{ __prometheus_jobs + (__prometheus_store_jobs if prometheus_stores else []) + prometheus_extra_jobs }}"
+  scrape_configs: >-
+    {{ __prometheus_jobs + (__prometheus_store_jobs if prometheus_stores else []) + (__prometheus_probe_jobs if prometheus_probe_urls else [])
+       + prometheus_extra_jobs }}
   remote_write: "{{ __prometheus_remote_writes }}"
 # Each writes the same to all, so none may say which Prometheus it is from.
 __prometheus_remote_writes: >-
@@ -103,8 +107,19 @@ __prometheus_jobs:
     scrape_interval: 60s
     scheme: https
     tls_config: "{{ __prometheus_tls }}"
-    params: {"collect[]": "{{ ['systemd'] + (['textfile'] if platform_backup_bucket | default('') else []) }}"}
+    params: {"collect[]": [systemd, textfile]}
     static_configs: "{{ __prometheus_static.hosts }}"
+  # Each scrape runs about 15 queries.
+  - job_name: postgresql-exporter
+    scrape_interval: 30s
+    scrape_timeout: 20s
+    scheme: https
+    tls_config: "{{ __prometheus_tls }}"
+    static_configs: "{{ __prometheus_static.postgresql }}"
+    metric_relabel_configs:
+      - {target_label: __tmp_setting, source_labels: [__name__], regex: pg_settings_(max_connections|superuser_reserved_connections), replacement: used}
+      - {source_labels: [__name__, __tmp_setting], regex: pg_settings_.*;, action: drop}
+      - {regex: __tmp_setting|server, action: labeldrop}
   # Whose checks in Consul fail: their hosts are in what it says.
   - job_name: checks
     honor_labels: true
@@ -125,8 +140,79 @@ __prometheus_jobs:
       - {target_label: job, replacement: queues}
       - {target_label: __metrics_path__, replacement: /metrics/detailed}
 
+__prometheus_probe_port: 9115
+__prometheus_balancers: "{{ groups['load_balancers'] | default([]) }}"
+__prometheus_edge: >-
+  {{ dict(['port', 'certificate', 'url', 'address'] | zip(query('sutazai.platform.host_variable', 'haproxy_port', 'haproxy_tls_cert_file',
+     'platform_edge_url', 'platform_vip', host=__prometheus_balancers | first | default(''), default=''))) }}
+__prometheus_edge_has_own_certificate: "{{ __prometheus_edge.certificate not in ['', prometheus_tls_cert_file] }}"
+__prometheus_edge_name: "{{ __prometheus_edge.url | default('', true) | urlsplit('hostname') | default('', true) }}"
+__prometheus_edge_urls: >-
+  {{ ([__prometheus_edge.address] if __prometheus_edge.address else __prometheus_balancers | map('extract', hostvars, 'platform_address'))
+     | map('regex_replace', '^(.+)$', 'https://\1:' ~ __prometheus_edge.port | default(443, true) ~ '/v1/models') | list }}
+# A company's certificate rarely has the address. Without its name, the probe cannot verify the certificate, and so must not send the key.
+__prometheus_probe_verifies: "{{ not __prometheus_edge_has_own_certificate or prometheus_probe_server_name | length > 0 }}"
+__prometheus_probe_signs_in: "{{ __prometheus_probe_verifies and prometheus_probe_key | length > 0 }}"
+__prometheus_probe_http:
+  valid_status_codes: "{{ [200] if __prometheus_probe_signs_in else [200, 401, 403, 404] }}"
+  follow_redirects: false
+  preferred_ip_protocol: ip4
+  headers: >-
+    {{ {'Host': __prometheus_edge_name} if __prometheus_edge_name else {} }}
+  tls_config:
+    ca_file: "{{ prometheus_probe_ca_file }}"
+    # The exporter would otherwise verify the name in the header Host.
+    server_name: >-
+      {{ prometheus_probe_server_name or ('edge.service.consul' if __prometheus_edge_name and not __prometheus_edge_has_own_certificate else '') }}
+    insecure_skip_verify: "{{ not __prometheus_probe_verifies }}"
+__prometheus_probe_modules:
+  api:
+    prober: http
+    timeout: 10s
+    http: "{{ __prometheus_probe_http | combine({'authorization': {'credentials': prometheus_probe_key}} if __prometheus_probe_signs_in else {}) }}"
+# Each Prometheus uses every monitoring host's exporter, so one host's bad link is no outage.
+__prometheus_probes: >-
+  {%- set probes = [] -%}
+  {%- for exporter in __prometheus_static.probe -%}{%- for url in prometheus_probe_urls -%}
+  {%- set _ = probes.append(exporter | combine({'labels': {'__param_target': url, 'url': url}}, recursive=true)) -%}
+  {%- endfor -%}{%- endfor -%}
+  {{ probes }}
+__prometheus_probe_jobs:
+  - job_name: probe
+    scrape_interval: 15s
+    scrape_timeout: 14s
+    scheme: https
+    tls_config: "{{ __prometheus_tls }}"
+    metrics_path: /probe
+    params: {module: [api]}
+    static_configs: "{{ __prometheus_probes }}"
+
+__prometheus_page_directory: "{{ __prometheus_configuration }}/status"
+# Debian 13 has only the classic web UI.
+__prometheus_classic: "{{ '' if ansible_facts.distribution_major_version | default('') == '12' else '/classic' }}"
+__prometheus_page_links: >-
+  {%- set links = [{'kind': 'graphs', 'title': 'Prometheus', 'url': __prometheus_classic ~ '/graph'}] -%}
+  {%- for kind, title, group, variable, port, path in [
+        ('graphs', 'Grafana', 'grafana', 'grafana_port', 3000, '/dashboards'),
+        ('graphs', 'Dashboards', 'victoriametrics', 'victoriametrics_port', 8428, '/vmui/#/dashboards'),
+        ('traces', 'Traces', 'tracing', 'jaeger_port', 16686, '/'),
+        ('logs', 'Logs', 'logs', 'victorialogs_port', 9428, '/select/vmui/')] -%}
+  {%- for host in groups[group] | default([]) -%}
+  {%- set _ = links.append({'kind': kind, 'title': title, 'host': hostvars[host].inventory_hostname_short,
+      'url': 'https://' ~ hostvars[host].platform_address ~ ':' ~ hostvars[host][variable] | default(port) ~ path}) -%}
+  {%- endfor -%}
+  {%- endfor -%}
+  {{ links }}
+__prometheus_page_files: >-
+  {%- set files = [{'path': __prometheus_page_directory, 'state': 'directory', 'mode': '0755'}] -%}
+  {%- for name in ['index.html', 'status.css', 'status.js', 'runbook.html'] -%}
+  {%- set _ = files.append({'path': __prometheus_page_directory ~ '/' ~ name, 'content': lookup('ansible.builtin.file', 'status/' ~ name)}) -%}
+  {%- endfor -%}
+  {%- set page = groups | sutazai.platform.status_panels | combine({'platform': platform_name, 'links': __prometheus_page_links}) -%}
+  {{ files + [{'path': __prometheus_page_directory ~ '/panels.json', 'content': page | to_nice_json(indent=1)}] }}
+
 __prometheus_rules: [hosts, consul, rabbitmq, redis, redis_replicas, postgresql, postgresql_replicas, edge, availability, agents, models, autoscaler,
-                     monitoring, tracing, migration, neo4j]
+                     monitoring, tracing, migration, neo4j, probes, latency, backups, postgresql_statistics, logs]
 # A group of one host has no replica to miss, so its file <group>_replicas is empty. The inventory decides: metrics would also omit lost hosts.
 __prometheus_rule_files: >-
   {%- set files = [] -%}
@@ -134,11 +220,16 @@ __prometheus_rule_files: >-
       + (['offsite'] if platform_backup_bucket | default('') else []) -%}
   {%- set single = name.endswith('_replicas') and groups[name.removesuffix('_replicas')] | default([]) | length == 1 -%}
   {%- set unused = name == 'agents' and not groups['agents'] | default([]) -%}
-  {%- set _ = files.append({'path': __prometheus_rules_directory ~ '/' ~ name ~ '.yml',
-      'content': 'groups: []' if single or unused else lookup('ansible.builtin.file', 'rules/' ~ name ~ '.yml'),
-      'validate': 'promtool check rules %s'}) -%}
+  {%- set rules = 'groups: []' if single or unused else lookup('ansible.builtin.file', 'rules/' ~ name ~ '.yml')
+      | regex_replace('(?m)^( +)runbook: docs/[^#]+#(.+)$', __prometheus_rule_links)
+      | replace('le="120.0"', 'le="' ~ prometheus_latency_objective_seconds | int ~ '.0"') -%}
+  {%- set _ = files.append({'path': __prometheus_rules_directory ~ '/' ~ name ~ '.yml', 'content': rules, 'validate': 'promtool check rules %s'}) -%}
   {%- endfor -%}
   {{ files }}
+__prometheus_rule_links: |-
+  \g<0>
+  \1runbook_url: "{{ prometheus_external_url }}/user/runbook.html#\2"
+  \1status_url: "{{ prometheus_external_url }}/user/"
 __prometheus_own_rules: "{{ __prometheus_rules_directory }}/own.yml"
 __prometheus_secret_files:
   - {path: "{{ __prometheus_password_file }}", content: "{{ prometheus_password }}", group: prometheus, mode: "0640"}
@@ -154,6 +245,7 @@ __prometheus_files: >-
       {'path': __prometheus_targets_program | dirname, 'state': 'directory', 'mode': '0755'},
       {'path': __prometheus_targets_program, 'content': lookup('ansible.builtin.file', 'consul_targets.py'), 'mode': '0755'},
       {'path': __prometheus_targets_unit, 'content': lookup('sutazai.platform.template', 'targets.service.j2')}] + __prometheus_rule_files
+     + __prometheus_page_files
      + [{'path': __prometheus_own_rules, 'content': {'groups': prometheus_extra_rules} | to_nice_yaml(indent=2, sort_keys=false),
          'validate': 'promtool check rules %s'},
         {'path': __prometheus_settings_file, 'content': __prometheus_settings | to_nice_yaml(indent=2, sort_keys=false), 'group': 'prometheus',

@@ -14,6 +14,8 @@
       - "{{ redis_replication_user }}"
       - "{{ __redis_backup_password_file }}"
       - "{{ __redis_data_directory ~ '/nodes.conf' if redis_mode == 'cluster' else __redis_running }}"
+    backups_group: redis
+    backups_max_age_hours: "{{ redis_backup_max_age_hours }}"
     backups_keep: "{{ redis_backup_keep }}"
     backups_schedule: "{{ redis_backup_schedule }}"
     backups_random_delay_seconds: "{{ redis_backup_random_delay_seconds }}"

@@ -8,7 +8,8 @@ victoriametrics_members: "{{ groups['victoriametrics'] | default([]) }}"
 victoriametrics_address: "{{ platform_address }}"
 victoriametrics_port: 8428
 victoriametrics_user: operator
-victoriametrics_interval_seconds: 10
+victoriametrics_interval_seconds: >-
+  {{ groups['monitoring'] | default([]) | map('extract', hostvars, 'prometheus_interval_seconds') | select('defined') | first | default(10) }}
 victoriametrics_retention_days: 365
 victoriametrics_data_directory: /var/lib/victoriametrics
 victoriametrics_cache_bytes: 268435456

@@ -53,7 +53,8 @@ argument_specs:
       victoriametrics_interval_seconds:
         description: Deduplication interval, in seconds. One sample of each series is kept for each interval. Set this option to C(prometheus_interval_seconds).
         type: int
-        default: 10
+        default: >-
+          {{ groups['monitoring'] | default([]) | map('extract', hostvars, 'prometheus_interval_seconds') | select('defined') | first | default(10) }}
       victoriametrics_retention_days:
         description: Retention period of metrics, in days.
         type: int

@@ -320,3 +320,31 @@ def test_compose_runs_once_and_diagnostics_know_the_secrets(query, tmp_path, mon
     assert (query(entry), problems) == (checked, [])
     hidden = confidential.in_plan(application_inputs.planned_so_far())
     assert hidden == {"from-the-env-file", "from-a-secret", "/From+the+inventory"}
+
+
+@needs_compose
+def test_with_central_logs_every_service_logs_to_the_journal(query):
+    services = {
+        "plain": {"image": "a", "restart": "always"},
+        "rotated": {
+            "image": "a",
+            "restart": "always",
+            "logging": {"driver": "json-file", "options": {"max-size": "1m"}},
+        },
+        "tagged": {"image": "a", "restart": "always", "logging": {"driver": "journald", "options": {"tag": "x"}}},
+    }
+
+    def drivers(**variables):
+        (application,) = query({"name": "shop", "services": services}, **variables)
+        return {
+            name: (each["swarm"].get("log_driver"), each["swarm"].get("log_options"))
+            for name, each in by_name(application).items()
+        }
+
+    assert drivers()["plain"] == (None, None)
+    assert drivers()["rotated"] == ("json-file", {"max-size": "1m"})
+    assert drivers(groups={**GROUPS, "logs": ["host"]}) == {
+        "plain": ("journald", {}),
+        "rotated": ("journald", {}),
+        "tagged": ("journald", {"tag": "x"}),
+    }

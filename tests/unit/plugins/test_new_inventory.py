@@ -19,7 +19,10 @@ from tests.unit.plugins.module_utils.preflight.test_preflight_messages import ex
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 EXAMPLE = ROOT / "examples" / "inventory"
 SECRETS = (EXAMPLE / "group_vars/all/vault.example.yml").read_text()
-KNOWN_TO_ITS_OWNER = {"alertmanager_receivers": [{"webhook": {"url": "https://people.example.com"}}]}
+KNOWN_TO_ITS_OWNER = {
+    "alertmanager_receivers": [{"webhook": {"url": "https://people.example.com"}}],
+    "alertmanager_watchdog": {"webhook": {"url": "https://watchdog.example.com"}},
+}
 
 
 @pytest.fixture
@@ -134,7 +137,8 @@ def test_the_options_reach_the_inventory(tmp_path):
     assert (main["ansible_user"], main["platform_vip"], main["platform_subnet"]) == ("no", "10.1.3.1", "10.1.2.0/23")
     assert len(result["groups"]["monitoring"]) == 2
     assert [path.name for path in tmp_path.rglob("*.yml") if webhook in path.read_text()] == ["vault.yml"]
-    assert examine(tmp_path / "prod") == ([], [])
+    problems, (warning,) = examine(tmp_path / "prod")
+    assert (problems, warning.where) == ([], "variable alertmanager_watchdog")
 
 
 def test_host_names_that_yaml_reads_as_booleans_stay_names(tmp_path):

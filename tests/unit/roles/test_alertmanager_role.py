@@ -16,6 +16,8 @@ def test_an_unknown_integration_is_refused(release, integration, refused):
     inventory = {
         "groups": {"monitoring": ["a"]},
         "inventory_hostname": "a",
+        "platform_address": "10.0.0.1",
+        "hostvars": {"a": {}},
         "ansible_facts": {"distribution_major_version": release},
         "alertmanager_receivers": [{"webhook": {}}],
     }
@@ -27,3 +29,23 @@ def test_an_unknown_integration_is_refused(release, integration, refused):
     ):
         found = errors(Role("alertmanager", inventory | settings))
         assert [f"no integration named {integration}." in error for error in found] == [True] * refused
+
+
+@pytest.mark.parametrize(
+    ("settings", "named"),
+    [
+        ({"alertmanager_routes": [{"matchers": ['severity=="warning"'], "receivers": []}]}, 'severity=="warning"'),
+        ({"alertmanager_routes": [{"matchers": ['severity="warning"', "host =~ a.*"], "receivers": []}]}, ""),
+        ({"alertmanager_receivers": [{"email": {"smarthost": "mail.example.com"}}]}, "Invalid: mail.example.com"),
+        ({"alertmanager_receivers": [{"email": {"smarthost": "mail.example.com:587"}}]}, ""),
+    ],
+)
+def test_a_wrong_matcher_or_mail_server_is_refused_before_any_change(settings, named):
+    inventory = {
+        "groups": {"monitoring": ["a"]},
+        "inventory_hostname": "a",
+        "platform_address": "10.0.0.1",
+        "hostvars": {"a": {}},
+    }
+    inventory |= {"ansible_facts": {}, "alertmanager_receivers": [{"webhook": {}}]}
+    assert [named in error for error in errors(Role("alertmanager", inventory | settings))] == ([True] if named else [])

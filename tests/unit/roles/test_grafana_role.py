@@ -64,7 +64,7 @@ def test_dashboards_ask_the_source_that_is_there():
     used = {panel["datasource"]["uid"] for board in boards for panel in board["panels"] if "datasource" in panel}
     sources = yaml.safe_load(written["/etc/grafana/provisioning/datasources/platform.yaml"]["content"])["datasources"]
     assert used == {sources[0]["uid"]}
-    assert {board["title"] for board in boards} == {"Overview", "Hosts", "Redis", "Consul"}
+    assert {board["title"] for board in boards} == {"Overview", "Hosts", "Redis", "Consul", "Backups", "Status"}
 
 
 def test_wrong_settings_are_refused():

@@ -31,12 +31,8 @@ def test_the_drill_uses_the_programs_that_the_roles_install(store: str, key: str
     assert KNOWN[store][key] == Role(store, {}).value(variable)
 
 
-def test_the_exporter_reads_the_metrics_only_with_a_bucket() -> None:
-    def arguments(**inventory: str) -> str:
-        return str(Role("exporter", inventory).value("__exporter_textfile"))
-
-    assert arguments() == ""
-    assert arguments(platform_backup_bucket="https://s3/b").endswith(Role("offsite", {}).value("__offsite_metrics"))
+def test_the_exporter_reads_the_directory_of_the_metrics() -> None:
+    assert Role("exporter", {}).value("__exporter_text_directory") == Role("offsite", {}).value("__offsite_metrics")
 
 
 def test_a_replaced_host_takes_over_only_replicated_stores_that_other_members_upload() -> None:

@@ -11,7 +11,7 @@ ALERTS = {"postgresql": "PostgreSQLHasNoSynchronousReplica", "redis": "RedisMast
 
 
 def alerts(**groups: list[str]) -> set[str]:
-    files = Role("prometheus", {"groups": groups}).value("__prometheus_rule_files")
+    files = Role("prometheus", {"groups": groups, "platform_address": "10.0.0.1"}).value("__prometheus_rule_files")
     rules = [
         rule for file in files for group in yaml.safe_load(str(file["content"]))["groups"] for rule in group["rules"]
     ]
@@ -26,3 +26,12 @@ def test_a_group_of_one_host_loses_only_its_replica_alert(group: str) -> None:
 
 def test_a_platform_without_agent_hosts_misses_no_agent() -> None:
     assert alerts(agents=["a"]) - alerts() == {"NoAgent"}
+
+
+def test_the_latency_objective_selects_the_bucket() -> None:
+    role = Role("prometheus", {"groups": {}, "platform_address": "10.0.0.1"}, prometheus_latency_objective_seconds=5)
+    (rules,) = [
+        file["content"] for file in role.value("__prometheus_rule_files") if file["path"].endswith("latency.yml")
+    ]
+    assert 'le="5.0"' in rules
+    assert 'le="120.0"' not in rules

@@ -54,6 +54,7 @@ qdrant_password: change-me-qdrant
 
 # Secrets of the monitoring services.
 prometheus_password: change-me-prometheus
+prometheus_probe_key: change-me-api-key-of-the-monitoring-probe
 redis_metrics_password: change-me-redis-metrics
 grafana_admin_password: change-me-grafana-admin
 otel_collector_password: change-me-otel-collector

@@ -5,6 +5,8 @@ groups:
         expr: sum by (job) (increase(haproxy_backend_http_responses_total{job="edge",code="5xx"}[5m]))
       - record: job:sutazai_edge_errors_per_request:ratio_rate5m
         expr: job:sutazai_edge_errors:increase5m / sum by (job) (increase(haproxy_backend_http_responses_total{job="edge"}[5m]))
+      - record: job:sutazai_edge_requests:increase5m
+        expr: sum by (job) (increase(haproxy_backend_http_responses_total{job="edge"}[5m]))
       - record: job:sutazai_edge_errors:increase30m
         expr: sum by (job) (increase(haproxy_backend_http_responses_total{job="edge",code="5xx"}[30m]))
       - record: job:sutazai_edge_errors_per_request:ratio_rate30m

@@ -8,25 +8,55 @@ groups:
         annotations:
           summary: This alert always fires. If it stops, the alerting pipeline is broken.
           runbook: docs/alerts.md#watchdog
-      # Consul's agent is on every host, and nothing else starts earlier or needs less. Units are asked for too seldom to tell.
+      - record: host:node_load1_per_cpu:max3m
+        expr: >-
+          max by (host) (max_over_time(node_load1[3m])) / count by (host) (last_over_time(node_cpu_seconds_total{mode="idle"}[3m]))
+      # A scrape that times out while its host or a monitoring host is overloaded does not show that the target is down. That excuse ends
+      # 15 minutes after the target's last successful scrape, or 3 minutes after its host's. A refused connection fails at once, and has none.
+      - record: instance:up:overloaded
+        expr: >-
+          (up == 0 and scrape_duration_seconds > 4 and max_over_time(up[15m]) == 1 and on (host) max_over_time(up[3m]) == 1)
+          and (up and on (host) host:node_load1_per_cpu:max3m > 2
+          or up and on () (host:node_load1_per_cpu:max3m > 2 and on (host) up{job="prometheus"}))
+      - alert: HostOverloaded
+        expr: host:node_load1_per_cpu:max3m > 2
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The load average of {{ $labels.host }} has been more than twice its number of CPUs for 15 minutes.
+          runbook: docs/alerts.md#hostoverloaded
+      # Consul's agent is on every host, and nothing else starts earlier or needs less. The excluded jobs are scraped too seldom to tell.
       - alert: HostDown
-        expr: up{job="consul"} == 0 unless on (host) up{job!~"consul|units"} == 1
+        expr: >-
+          up{job="consul"} == 0 unless on (host) up{job!~"consul|units|probe|postgresql-exporter"} == 1
+          unless instance:up:overloaded
         for: 20s
         labels: {severity: critical}
         annotations:
           summary: Host {{ $labels.host }} is unreachable.
           runbook: docs/alerts.md#hostdown
+      # If Consul has a leader but every scrape of it fails, the token is lost. ConsulDiscoveryStale reports that.
       - alert: ComponentDown
-        expr: up{job!~"queues|units|ai-agent",host!=""} == 0 and on (host) up{job!="units"} == 1
+        expr: >-
+          up{job!~"queues|units|ai-agent|probe|postgresql-exporter",host!=""} == 0 and on (host) up{job!~"units|probe|postgresql-exporter"} == 1
+          unless instance:up:overloaded
+          unless on (job) (max by (job) (up{job="consul"}) == 0 and on () sutazai_consul_leader_known == 1)
         for: 20s
         labels: {severity: critical}
         annotations:
           summary: >-
             {{ $labels.job }} on {{ $labels.host }} is down, but the host is up.
           runbook: docs/alerts.md#componentdown
+      - alert: ExporterDown
+        expr: max by (job, host) (up{job=~"probe|postgresql-exporter"}) == 0 and on (host) up{job="consul"} == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The exporter of the job {{ $labels.job }} on {{ $labels.host }} is down, so its alerts cannot fire.
+          runbook: docs/alerts.md#exporterdown
       # Agents come and go. One is registered before it answers, and until its host's engine says that it is gone.
       - alert: AgentDown
-        expr: up{job="ai-agent"} == 0 and on (host) up{job!="units"} == 1
+        expr: up{job="ai-agent"} == 0 and on (host) up{job!~"units|probe|postgresql-exporter"} == 1
         for: 1m
         labels: {severity: warning}
         annotations:

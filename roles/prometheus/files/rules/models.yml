@@ -19,3 +19,14 @@ groups:
           summary: >-
             {{ $labels.job }} on {{ $labels.host }} returns a 5xx error for {{ $value | humanizePercentage }} of requests.
           runbook: docs/alerts.md#answersfail
+      # Consul's checks decide. If Consul has none, the scrapes of the servers' proxies decide.
+      - alert: NoModelServer
+        expr: >-
+          max by (service) (label_replace(up{job=~"ollama|llama-server"}, "service", "$1", "job", "(.*)")
+          unless on (service) sutazai_service_healthy
+          or sutazai_service_healthy{service=~"ollama|llama-server"}) == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: No model is available. No {{ $labels.service }} server passes its health check.
+          runbook: docs/alerts.md#nomodelserver

@@ -48,7 +48,10 @@ groups:
           runbook: docs/alerts.md#prometheusremotestoragefailures
       # A blocking query returns after 64 seconds at most, and a sample can be 60 seconds old.
       - alert: ConsulDiscoveryStale
-        expr: time() - min by (host) (sutazai_consul_last_read_timestamp_seconds) > 150
+        expr: >-
+          time() - min by (host) (sutazai_consul_last_read_timestamp_seconds) > 150
+          or (max by (host) (sutazai_consul_leader_known) == 1 and on () max(up{job="consul"}) == 0
+          unless on () instance:up:overloaded{job="consul"})
         for: 1m
         labels: {severity: critical}
         annotations:

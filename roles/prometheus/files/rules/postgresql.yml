@@ -22,7 +22,7 @@ groups:
           summary: PostgreSQL replica {{ $labels.name }} has a replication lag of {{ $value | humanize1024 }}B.
           runbook: docs/alerts.md#postgresqlreplicalags
       - alert: PostgreSQLUnreachable
-        expr: max by (job) (up{job="postgresql"}) == 0
+        expr: max by (job) (up{job="postgresql"}) == 0 unless on (job) instance:up:overloaded
         for: 1m
         labels: {severity: critical}
         annotations:

@@ -221,6 +221,7 @@ def watching(group: str) -> Callable[[Files], None]:
     given = {
         "prometheus_password": "p1k7Qm2XvT9pLzR4bWc8Nf5HsYd3",
         "alertmanager_receivers": [{"webhook": {"url": "https://calls.example.com"}}],
+        "alertmanager_watchdog": {"webhook": {"url": "https://watchdog.example.com"}},
         "victoriametrics_artifact_sha256": "0" * 64,
         "victoriametrics_password": "{{ prometheus_password }}",
     }
@@ -1123,7 +1124,9 @@ def test_a_shipped_inventory_lacks_nothing_but_its_secrets(name):
     """And what only its owner knows: tests/unit/plugins/test_new_inventory.py."""
     problems, warnings = examine(ROOT / "inventories" / name)
     assert [warning.what.split(". ")[0] for warning in warnings] == (
-        ["The database backups are stored on one host (staging-backup-1)"] if name == "staging" else []
+        ["The database backups are stored on one host (staging-backup-1)"]
+        if name == "staging"
+        else ["alertmanager_watchdog is empty"]
     )
     examples = {problem.what.split(" ")[2] for problem in problems if problem.what.endswith("is an example value.")}
     example = yaml.safe_load((ROOT / "inventories" / name / "group_vars/all/vault.example.yml").read_text())

@@ -22,6 +22,7 @@ from tests.unit.plugins.module_utils.preflight.test_preflight_messages import (
     workers,
 )
 
+PROBE_KEY = "m1k7Qm2XvT9pLzR4bWc8Nf5HsYd3a6Ju"
 GROUPS = (
     *("consul_servers", "rabbitmq", "redis", "postgresql", "backup", "load_balancers", "gateways", "fabio"),
     *("registry", "swarm_managers", "agents", "ollama", "monitoring"),
@@ -38,7 +39,14 @@ def shared(count: int, **variables: Any) -> Files:
     keep("monitoring", 2)(files)
     files.variables |= SENTINEL_MODE | {
         "gateway_engine": "envoy_gateway",
-        "gateway_routes": {**ROUTES, "consumers": [{"name": "app", "keys": ["k1k7Qm2XvT9pLzR4bWc8Nf5HsYd3a6Ju"]}]},
+        "gateway_routes": {
+            **ROUTES,
+            "consumers": [
+                {"name": "app", "keys": ["k1k7Qm2XvT9pLzR4bWc8Nf5HsYd3a6Ju"]},
+                {"name": "monitoring", "keys": [PROBE_KEY]},
+            ],
+        },
+        "prometheus_probe_key": PROBE_KEY,
         "ollama_models": [
             {"name": "small", "file": "small.gguf", "url": "https://models.test/small.gguf", "sha256": "0" * 64}
         ],

@@ -1,0 +1,38 @@
+"""A client for Alertmanager's API."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import open_url
+
+TIMEOUT_SECONDS = 5
+ARGUMENTS: dict[str, dict[str, Any]] = {
+    "urls": {"type": "list", "elements": "str", "required": True},
+    "ca_file": {"type": "path", "required": True},
+    "cert_file": {"type": "path", "required": True},
+    "key_file": {"type": "path", "required": True, "no_log": False},
+}
+
+
+class Alertmanager:
+    def __init__(self, url: str, parameters: Mapping[str, Any]) -> None:
+        self.url = url
+        self.options = {
+            "ca_path": parameters["ca_file"],
+            "client_cert": parameters["cert_file"],
+            "client_key": parameters["key_file"],
+            "timeout": TIMEOUT_SECONDS,
+        }
+
+    def text(self, path: str, method: str = "GET", body: object = None) -> str:
+        data = json.dumps(body).encode() if body else None
+        headers = {"Content-Type": "application/json"}
+        with open_url(f"{self.url}/{path}", method, data=data, headers=headers, **self.options) as response:
+            return str(response.read().decode())
+
+    def api(self, path: str, method: str = "GET", body: object = None) -> Any:
+        text = self.text(f"api/v2/{path}", method, body)
+        return json.loads(text) if text else None

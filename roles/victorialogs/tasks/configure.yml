@@ -1,0 +1,4 @@
+---
+- name: Write the VictoriaLogs data directory and systemd unit
+  sutazai.platform.files:
+    files: "{{ __victorialogs_files }}"

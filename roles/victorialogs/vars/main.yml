@@ -1,0 +1,16 @@
+---
+__victorialogs_user: victorialogs
+__victorialogs_binary: /usr/local/bin/victoria-logs
+__victorialogs_unit: /etc/systemd/system/victorialogs.service
+__victorialogs_guard: sutazai-guard-victorialogs
+__victorialogs_architecture: "{{ {'aarch64': 'arm64'}.get(ansible_facts['architecture'] | default('x86_64'), 'amd64') }}"
+__victorialogs_host: "{{ '[' ~ victorialogs_address ~ ']' if ':' in victorialogs_address else victorialogs_address }}"
+__victorialogs_query_url: "https://{{ __victorialogs_host }}:{{ victorialogs_port }}/select/logsql/query?query=_time:1m&limit=1"
+__victorialogs_local_port: 19428
+__victorialogs_files:
+  - {path: "{{ victorialogs_data_directory }}", state: directory, owner: "{{ __victorialogs_user }}", group: "{{ __victorialogs_user }}", mode: "0750"}
+  - {path: "{{ __victorialogs_unit }}", content: "{{ lookup('sutazai.platform.template', 'victorialogs.service.j2') }}"}
+__victorialogs_release_url: "https://github.com/VictoriaMetrics/VictoriaLogs/releases/download/v{{ victorialogs_version }}"
+# Read on first use if victorialogs_artifact_sha256 is empty.
+__victorialogs_checksum_url: >-
+  {{ __victorialogs_release_url }}/victoria-logs-linux-{{ __victorialogs_architecture }}-v{{ victorialogs_version }}_checksums.txt
