@@ -41,7 +41,9 @@ class Hosts:
             raise SystemExit(f"{playbook} failed. See {log}.")
 
     def ssh(self, host: str, command: str) -> list[str]:
-        return [*keys.arguments(self.settings, self.addresses[host]), command]
+        program, *arguments = keys.arguments(self.settings, self.addresses[host])
+        # The post-quantum key exchange would cost a third of a CPU second for each command.
+        return [program, "-o", "KexAlgorithms=curve25519-sha256", *arguments, command]
 
     def run(self, host: str, command: str, stdin: bytes = b"") -> str:
         done = subprocess.run(self.ssh(host, command), input=stdin, capture_output=True, check=True)

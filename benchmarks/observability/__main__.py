@@ -7,13 +7,12 @@ Rows that you do not name keep their stored results.
 from __future__ import annotations
 
 import argparse
-import contextlib
 import json
 import math
 import os
 import sys
 import time
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
@@ -21,31 +20,16 @@ from typing import Any
 from benchmarks.common import failover, request_path
 from benchmarks.common.failover import Row
 from benchmarks.common.hosts import Hosts
+from benchmarks.common.notifications import listening, told
 from benchmarks.common.report import ROOT, keep, kept, say, table
 
 RESULTS = Path(__file__).resolve().parent
 HOSTS_FILE = "tests/e2e/monitoring_hosts.yml"
-WATCHING = ("backup-1", "client-1")
-TOLD = "/run/told-benchmark"
 #: Longer than an alert takes, so that a fault that heals by itself is told from one that doesn't.
 HOLD_SECONDS = 75
 #: Until an alert of something that has ended would have come.
 QUIET_SECONDS = 75
 CALM_SECONDS = 3600
-#: Takes what Alertmanager sends, and notes when.
-LISTENER = f"""
-import http.server, json, time
-class Handler(http.server.BaseHTTPRequestHandler):
-    def do_POST(self):
-        body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        with open("{TOLD}", "a") as file:
-            file.write(json.dumps({{"at": time.time(), "alerts": body["alerts"]}}) + "\\n")
-        self.send_response(200)
-        self.end_headers()
-    def log_message(self, *_):
-        pass
-http.server.HTTPServer(("127.0.0.1", 9999), Handler).serve_forever()
-"""
 #: Asks an agent every second, and says how often it was answered.
 CALLER = """
 import json, ssl, sys, time, urllib.request
@@ -88,23 +72,6 @@ CALM = "calm"
 #: The kills of request_path.FAULTS, with a row for each.
 UNDER_LOAD = "under-load"
 LOAD_RATE, LOAD_APART_SECONDS, LOAD_DOWN_SECONDS = 25, 90, 60
-
-
-@contextlib.contextmanager
-def listening(hosts: Hosts) -> Iterator[None]:
-    """Runs at the same time share the listeners, as when components are restarted during the calm."""
-    with contextlib.ExitStack() as stack:
-        for host in WATCHING:
-            if not hosts.says(host, "systemctl is-active listener"):
-                start = f': > {TOLD}; systemd-run --quiet --collect --unit=listener python3 -c "$(cat)"'
-                hosts.run(host, start, stdin=LISTENER.encode())
-                stack.callback(hosts.run, host, f"systemctl stop listener; rm {TOLD}")
-        yield
-
-
-def told(hosts: Hosts) -> list[dict[str, Any]]:
-    lines = [line for host in WATCHING for line in hosts.run(host, f"cat {TOLD}").splitlines()]
-    return sorted((json.loads(line) for line in lines), key=lambda entry: entry["at"])
 
 
 def of_alerts(
