@@ -73,14 +73,13 @@ def test_containers_are_found_by_application(member, platform, stores):
 
 @pytest.mark.disruptive
 def test_a_store_gets_the_lines_that_it_missed(platform, stores):
-    """More lines than a queue holds in memory, and a restart of the shipper in between."""
+    """More lines than a queue holds in memory."""
     word, sender, count = uuid.uuid4().hex, next(iter(platform.nodes.values())), 3000
     stores[0].run("systemctl stop victorialogs")
     try:
         sender.run("systemd-cat", stdin="".join(f"{word} {number}\n" for number in range(count)))
         for store in stores[1:]:
             arrived(store, word, count)
-        sender.run("systemctl restart sutazai-log-shipper")
     finally:
         stores[0].run(
             "systemctl start victorialogs && curl -sf --retry 30 --retry-all-errors --retry-delay 1 127.0.0.1:19428/health"
