@@ -89,8 +89,9 @@ def test_the_clusters_need_nothing_more(inventory):
 
 
 def test_the_large_example_needs_only_a_receiver_for_alerts(inventory):
-    problems, _warnings = examine(inventory)
-    assert {problem.where for problem in problems} == {f"variable {name}" for name in KNOWN_TO_ITS_OWNER}
+    problems, warnings = examine(inventory)
+    assert {problem.where for problem in problems} == {"variable alertmanager_receivers"}
+    assert {warning.where for warning in warnings} == {"variable alertmanager_watchdog"}
 
 
 def test_with_that_it_is_sound(inventory):
