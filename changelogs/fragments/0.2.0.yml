@@ -157,3 +157,4 @@ bugfixes:
   - pgbackrest - a manual backup waits for a running backup instead of failing.
   - preflight - rejects inventory sources that Ansible cannot parse, port conflicts, overlapping Docker address pools and insufficient memory.
   - base - cloud-init no longer overwrites ``/etc/hosts``, and the platform's services ignore proxy variables in systemd's environment.
+  - consul - a rolling restart waits for a host's health checks before it restarts the next agent, so a service is not out of the catalog on several hosts.

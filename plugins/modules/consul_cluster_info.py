@@ -48,6 +48,11 @@ options:
   node:
     description: Name of the node whose catalog registration is checked. Use the name of the queried agent.
     type: str
+  synchronized_checks:
+    description: Whether each health check of O(node) must have run, and the catalog must show those that pass.
+    type: bool
+    default: false
+    version_added: 0.2.0
   service:
     description: ID of a service on the agent whose health checks must pass.
     type: str
@@ -154,6 +159,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.consul.health imp
     server_problems,
     servers_of,
     service_problems,
+    unsynchronized_checks,
 )
 
 
@@ -237,6 +243,12 @@ def look(parameters: dict[str, Any]) -> dict[str, Any]:
             problems += node_problems(parameters["node"], checks.data if checks.ok else [])
             if not checks.ok:
                 problems.append(f"Reading the node's health checks failed: {checks.status} {checks.text}")
+            elif parameters["synchronized_checks"]:
+                local = api.get("/v1/agent/checks")
+                if local.ok:
+                    problems += unsynchronized_checks(local.data, checks.data)
+                else:
+                    problems.append(f"Reading the agent's health checks failed: {local.status} {local.text}")
         if parameters["service"]:
             health = api.get(f"/v1/agent/health/service/id/{quote(parameters['service'], safe='')}")
             problems += service_problems(parameters["service"], health.status, health.data)
@@ -260,9 +272,11 @@ def main() -> None:
             "expected_members": names,
             "minimum_failure_tolerance": {"type": "int", "default": 0},
             "node": {"type": "str"},
+            "synchronized_checks": {"type": "bool", "default": False},
             "service": {"type": "str"},
             "resolve": names,
         },
+        required_if=[("synchronized_checks", True, ["node"])],
         supports_check_mode=True,
     )
     deadline = time.monotonic() + module.params["wait_seconds"]

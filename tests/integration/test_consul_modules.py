@@ -174,6 +174,24 @@ def test_an_agents_token_from_its_file_sees_its_own_node(agent, tmp_path):
     )
 
 
+def test_a_check_without_a_result_is_not_synchronized(agent):
+    def put(path, body=None):
+        request = urllib.request.Request(
+            agent + path, json.dumps(body).encode(), {"X-Consul-Token": TOKEN}, method="PUT"
+        )
+        urllib.request.urlopen(request, timeout=10).close()
+
+    check = {"Name": "leader", "HTTP": f"{agent}/v1/status/leader"}
+    wanted = {"url": agent, "token": TOKEN, "node": "alone", "synchronized_checks": True}
+    put(
+        "/v1/agent/check/register", {**check, "Interval": "10000h"}
+    )  # the first run is at a random time of the interval
+    assert run("consul_cluster_info", **wanted)["problems"] == ["The check leader has no result yet."]
+    put("/v1/agent/check/register", {**check, "Interval": "1s"})
+    assert run("consul_cluster_info", **wanted, wait_seconds=60)["problems"] == []
+    put("/v1/agent/check/deregister/leader")
+
+
 def test_an_agent_that_does_not_answer_is_a_problem_not_an_error():
     result = run("consul_cluster_info", url="http://127.0.0.1:9")
     assert not result["reachable"] and not result["healthy"] and not result.get("failed")

@@ -96,6 +96,22 @@ def node_problems(node: str, checks: list[dict[str, Any]]) -> list[str]:
     return []
 
 
+def unsynchronized_checks(local: dict[str, dict[str, Any]], catalog: list[dict[str, Any]]) -> list[str]:
+    """Compare /v1/agent/checks with /v1/health/node/<name>.
+
+    A restarted agent starts its checks as critical, without output, and restores only the status of TTL checks. If the update of the catalog
+    fails, as it does during an election, the agent may not retry until its next full sync, up to two minutes later.
+    """
+    passing = {check["CheckID"] for check in catalog if check["Status"] == "passing"}
+    problems = []
+    for name, check in sorted(local.items()):
+        if check["Status"] == "passing" and name not in passing:
+            problems.append(f"The check {name} passes, but the catalog does not show that yet.")
+        elif check["Status"] == "critical" and not check["Output"] and check["Type"] not in ("ttl", "maintenance"):
+            problems.append(f"The check {name} has no result yet.")
+    return problems
+
+
 def service_problems(service: str, status: int, health: Any) -> list[str]:
     """Judge a service by /v1/agent/health/service/id/<id>, whose HTTP status says how it is."""
     if status == 200:

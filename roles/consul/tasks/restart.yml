@@ -35,3 +35,20 @@
 - name: Wait until the Consul agent and cluster are healthy
   ansible.builtin.include_tasks: verify.yml
   when: not __consul_joining # the others may be joining, too
+
+# Until then, this host's services get no traffic, and a restart of the next host would take more instances away.
+- name: Wait until the catalog has the results of the host's health checks
+  sutazai.platform.consul_cluster_info:
+    url: "{{ __consul_url }}"
+    token_file: "{{ __consul_configuration }}/tokens.json"
+    node: "{{ __consul_node }}"
+    synchronized_checks: true
+    wait_seconds: "{{ consul_wait_seconds | int + 60 }}"
+  register: __consul_checks
+  when: not __consul_joining and not ansible_check_mode
+
+# Not an error, because a service of your own can have a check with a longer interval.
+- name: Warn about health checks that have no result in the catalog
+  ansible.builtin.debug:
+    msg: "WARNING: services on {{ inventory_hostname }} may get no traffic yet. {{ __consul_checks.problems | join(' ') }}"
+  when: __consul_checks.problems | default([]) | length > 0

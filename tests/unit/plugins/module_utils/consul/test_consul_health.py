@@ -7,6 +7,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.consul.health imp
     server_problems,
     servers_of,
     service_problems,
+    unsynchronized_checks,
 )
 
 
@@ -109,6 +110,18 @@ def test_a_node_must_be_registered_and_passing():
     assert "not registered in the catalog" in node_problems("a", [])[0]
     critical = [{"CheckID": "serfHealth", "Status": "critical", "Output": "not live"}]
     assert node_problems("a", critical) == ["Node a is in the catalog, but serfHealth is critical: not live"]
+
+
+def test_a_check_is_synchronized_when_it_has_run_and_the_catalog_shows_a_pass():
+    def problems(status, output, in_catalog, kind="http"):
+        local = {"web": {"Status": status, "Output": output, "Type": kind}}
+        return unsynchronized_checks(local, [{"CheckID": "web", "Status": in_catalog}])
+
+    assert problems("passing", "200 OK", "passing") == []
+    assert problems("critical", "connection refused", "critical") == []
+    assert problems("critical", "", "critical", "ttl") == []
+    assert problems("passing", "", "critical") == ["The check web passes, but the catalog does not show that yet."]
+    assert problems("critical", "", "passing") == ["The check web has no result yet."]
 
 
 def test_a_service_is_judged_by_its_checks():
