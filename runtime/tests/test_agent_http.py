@@ -240,6 +240,7 @@ def test_metrics_count_by_route():
     assert 'sutazai_agent_requests_total{method="GET",route="/v1/tasks/{task_id}",status="200"} 3.0' in text
     assert 'sutazai_agent_requests_total{method="GET",route="none",status="404"} 1.0' in text
     assert 'sutazai_agent_request_seconds_count{method="POST",route="/v1/tasks"} 4.0' in text
+    assert 'sutazai_agent_request_seconds_count{method="POST",route="/v1/chat/completions"} 0.0' in text
     assert "sutazai_agent_requests_in_flight 1.0" in text, "the one that asks"
 
 

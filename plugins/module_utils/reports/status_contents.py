@@ -12,7 +12,6 @@ Groups = Mapping[str, Sequence[str]]
 
 #: A host that is a container has single files below /etc as mount points.
 DISKS = '{fstype!~"tmpfs|ramfs|overlay|squashfs",mountpoint!~"/etc/.+"}'
-HOST_IS_UP = 'max by (host) (max_over_time(up{job=~"consul|hosts"}[25s]) or up{job=~"consul|hosts"})'
 MODEL_REQUESTS = '{method="POST",route=~"/v1/(tasks|chat/completions|completions|responses|embeddings)"}'
 UP_OR_DOWN = Scale(color="red", steps=[(1, "green")], texts={0: "Down", 1: "Up"})
 FULLNESS = Scale("ratio", "green", [(0.8, "orange"), (0.9, "red")])
@@ -22,6 +21,11 @@ def named(expression: str, **labels: str) -> str:
     for label, value in labels.items():
         expression = f'label_replace({expression}, "{label}", "{value}", "", "")'
     return expression
+
+
+def steady(series: str) -> str:
+    """One scrape that times out does not show a member as down."""
+    return f"max_over_time({series}[25s]) or {series}"
 
 
 def latency(quantile: float, window: str = "15m") -> str:
@@ -37,6 +41,7 @@ def usage(expression: str, resource: str) -> str:
     return named(f"max by (host) ({expression})", resource=resource)
 
 
+HOST_IS_UP = "max by (host) (" + steady('up{job=~"consul|hosts"}') + ")"
 SATURATION = " or ".join(
     (
         # A device can have several mount points.
@@ -57,7 +62,8 @@ TOKENS = (
     " - (sutazai_model_tokens_total offset 1d or 0 * max_over_time(sutazai_model_tokens_total[1d])), 0)) > 0"
 )
 BACKUP_AGE = "component_host:sutazai_backup_age:seconds"
-DRILL_AGE = "time() - max by (store) (sutazai_offsite_drill_timestamp_seconds)"
+#: Before the first drill, the age counts from the setup, as in the alert RestoreDrillOverdue.
+DRILL_AGE = "time() - (sutazai_offsite_drill_timestamp_seconds or sutazai_offsite_configured_timestamp_seconds)"
 
 STATS = (
     Stat(
@@ -157,13 +163,19 @@ TABLES = (
     ),
     Table(
         "Restore drills",
-        named(f"({DRILL_AGE}) and on (store) sutazai_offsite_drill_failed == 1", state="failed")
-        + " or on (store) "
-        + named(f"({DRILL_AGE})", state="ok"),
-        ["store", "state"],
+        " or on (store, host) ".join(
+            named(f"({expression})", state=state)
+            for state, expression in (
+                ("failed", f"{DRILL_AGE} and on (store, host) sutazai_offsite_drill_failed == 1"),
+                ("too old", f"{DRILL_AGE} > sutazai_offsite_drill_max_age_seconds"),
+                ("ok", f"{DRILL_AGE} and sutazai_offsite_drill_timestamp_seconds"),
+                ("none yet", f"{DRILL_AGE} and sutazai_offsite_drill_max_age_seconds"),
+            )
+        ),
+        ["store", "host", "state"],
         "age",
         Scale("seconds"),
-        "No drill has run. Drills need off-site backups.",
+        "Drills need off-site backups.",
     ),
     Table(
         "Applications",
@@ -196,11 +208,6 @@ class Component:
     #: By host, present for a member that has `role`.
     leader: str = ""
     role: str = "leader"
-
-
-def steady(series: str) -> str:
-    """One scrape that times out does not show a member as down."""
-    return f"max_over_time({series}[25s]) or {series}"
 
 
 def service(name: str) -> str:

@@ -215,7 +215,7 @@ def serve(address: str, render: Callable[[], str]) -> ThreadingHTTPServer:
 def main() -> None:
     url, token_file, targets_file, address, *options = sys.argv[1:]
     consul = Consul(url, token_file)
-    known = {"checks": ""}
+    check_metrics = ""
 
     def write_targets(services: dict[str, Any]) -> None:
         if not services:  # Consul itself is always there
@@ -225,11 +225,12 @@ def main() -> None:
         write(targets_file, json.dumps(found, indent=1, sort_keys=True) + "\n")
 
     def keep_checks(checks: list[dict[str, Any]]) -> None:
+        nonlocal check_metrics
         critical = [check for check in checks if check["Status"] == "critical"]
         applications = healthy_instances(checks) if "--applications" in options else ""
-        known["checks"] = failing(critical) + healthy_hosts(checks) + applications
+        check_metrics = failing(critical) + healthy_hosts(checks) + applications
 
-    serve(address, lambda: known["checks"] and known["checks"] + consul.metrics())
+    serve(address, lambda: check_metrics and check_metrics + consul.metrics())
     threading.Thread(target=consul.poll_leader, daemon=True).start()
     threading.Thread(target=consul.follow, args=("health/state/any", keep_checks), daemon=True).start()
     consul.follow("catalog/services", write_targets)

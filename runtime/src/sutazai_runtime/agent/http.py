@@ -66,6 +66,9 @@ class Metrics:
             registry=self.registry,
             buckets=BUCKETS,
         )
+        # Prometheus' rate() misses the first request of a series that does not start at 0.
+        for route in ("/v1/tasks", *BODIES):
+            self.seconds.labels("POST", route)
         self.tokens = Counter(
             "sutazai_model_tokens",
             "Tokens that models have read and generated. Sum over all agents",
