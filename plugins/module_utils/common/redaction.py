@@ -164,7 +164,10 @@ def redacted_file(text: str) -> str:
     for line in text.split("\n"):
         indent = len(line) - len(line.lstrip())
         is_item = line.lstrip().startswith("- ")
-        if hidden_below is not None and line.strip() and indent + is_item > hidden_below:
+        if not line.strip():  # a value of several lines can continue after it
+            lines.append(line)
+            continue
+        if hidden_below is not None and indent + is_item > hidden_below:
             continue
         hidden_below = None
         for setting in _SETTING.finditer(line):

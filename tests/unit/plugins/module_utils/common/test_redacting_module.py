@@ -32,6 +32,8 @@ def test_the_journal_gets_no_arguments(monkeypatch):
         '"splunk-token": "/hush",',
         '"api_keys": [\n  "hush",\n  "hush"\n],',
         "password: |\n  hush\n  hush",
+        "basic_auth:\n  password: 'hush\n\n    hush'",
+        "authorization:\n  credentials: hush",
         "tokens:\n- hush\n- hush",
         "- secret: hush\n  port: 81",
         "Environment=DB_PASSWORD=ab&hush;hush hush",
