@@ -433,4 +433,28 @@ BACKUPS = Dashboard(
     ],
 )
 
-DASHBOARDS = (OVERVIEW, HOSTS, EDGE, AGENTS, MODELS, RABBITMQ, REDIS, POSTGRESQL, CONSUL, TRACES, BACKUPS)
+CHROMA = Dashboard(
+    "chroma",
+    "Chroma",
+    [
+        Row(
+            "",
+            [
+                Panel(
+                    "Request rate by status code",
+                    {
+                        "{{host}} {{code}}": 'sum by (host, code) (rate(haproxy_backend_http_responses_total{job="chroma"}[150s]))'
+                    },
+                    "/s",
+                    keep="highest",
+                ),
+                Panel(
+                    "In-flight requests", {"{{host}}": 'sum by (host) (haproxy_backend_current_sessions{job="chroma"})'}
+                ),
+            ],
+        )
+    ],
+    needs="chroma",
+)
+
+DASHBOARDS = (OVERVIEW, HOSTS, EDGE, AGENTS, MODELS, RABBITMQ, REDIS, POSTGRESQL, CONSUL, TRACES, BACKUPS, CHROMA)
