@@ -15,13 +15,15 @@ SUITES = {
     "faults": "each host killed in turn under load, and a rolling restart of every component",
     "growth": "growth from 3 to 5 hosts under load",
     "manual": "the tutorial and the manual's other shell examples, on the three-host lab",
-    "servers": "the longest tests with servers on loopback: scaling of the clusters, and migrations",
+    "outages": "a rolling restart of Redis and a killed host, under load",
+    "servers": "the longest integration tests: modules with the lab's servers, scaling of the clusters, and migrations",
+    "services": "the end-to-end tests that stop or add a service on the three-host lab",
     "trial": "the one-host trial, with Ansible's own strategy and default settings",
     "upgrade": "an upgrade from the released commit under load",
     "variants": "three Molecule scenarios, and the newest Ansible",
 }
 #: Those that a commit selects from. The others run by name, and in `make test-all`.
-ROTATING = ("manual", "servers", "trial", "variants")
+ROTATING = ("manual", "outages", "servers", "services", "trial", "variants")
 #: Applied to the three-host lab. Its second run of site fails if one of them is missing from the output.
 EVERY_RUN = frozenset(
     {
@@ -32,9 +34,7 @@ EVERY_RUN = frozenset(
         *("application_redis", "log_shipper", "victorialogs"),
     }
 )
-#: Applied to one host of the three-host lab in every run, by their end-to-end tests.
-BY_A_TEST = frozenset({"llama_server"})
-IN_ROTATION = {"envoy": "variants"}
+IN_ROTATION = {"envoy": "variants", "llama_server": "services"}
 FULL_LAB = "lab only: `make lab SIZE=full`"
 NO_SERVER = (
     "**never run with the real server in CI or the lab**; only the generated configuration and the tasks are tested"
@@ -74,7 +74,7 @@ def chosen(environment: Mapping[str, str]) -> list[str]:
 
 
 def roles_table() -> str:
-    rows = [("CI, every run", sorted(EVERY_RUN | BY_A_TEST))]
+    rows = [("CI, every run", sorted(EVERY_RUN))]
     rows += [(f"CI, in the rotating suite `{suite}`", [role]) for role, suite in IN_ROTATION.items()]
     rows += [(reason, [role for role in NEVER if NEVER[role] == reason]) for reason in dict.fromkeys(NEVER.values())]
     lines = ["| roles | applied to a host in |", "|---|---|"]

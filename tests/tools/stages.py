@@ -98,7 +98,7 @@ def sanity() -> list[Step]:
 
 
 def e2e() -> list[Step]:
-    return [*platform_hosts(), *platform_sound(), *platform_faults()]
+    return [*platform_hosts(), *platform_sound(), *services(), *outages()]
 
 
 def with_environment(environment: Mapping[str, str], steps: Sequence[Step]) -> list[Step]:
@@ -112,16 +112,15 @@ def platform_hosts() -> list[Step]:
     ]
 
 
-def platform_sound() -> list[Step]:
-    """Installs the three-host platform as `make lab` does, and stops no host."""
+def platform_sound(second_run: bool = True) -> list[Step]:
+    """Installs the three-host platform as `make lab` does, and stops no service."""
     tests = ("tests/e2e", SMALL_INVENTORY, *extra())
     steps = [
         Step("converge", [*LAB, "up"], needs=["new hosts"], show=True),
         Step("the printed curl command works", [*TOOL, "curl"], needs=["converge"]),
         pytest("the API reference's examples", MANUAL, "-k", "api.md", needs=["converge"]),
-        Step("second run changes nothing", [*TOOL, "again"], needs=["converge"]),
+        *([Step("second run changes nothing", [*TOOL, "again"], needs=["converge"])] if second_run else []),
         pytest("the lab from end to end", "-n", "3", "-m", "not disruptive", *tests, needs=["converge"]),
-        pytest("tests that stop a service", "-m", "disruptive", *tests, needs=["converge"]),
     ]
     return with_environment(SMALL, steps)
 
@@ -131,7 +130,12 @@ def under_load(name: str, selection: str) -> Step:
     return pytest(name, *arguments, environment=SMALL, needs=["converge"], show=True)
 
 
-def platform_faults() -> list[Step]:
+def services() -> list[Step]:
+    arguments = ("-m", "disruptive", "tests/e2e", SMALL_INVENTORY, *extra())
+    return [pytest("tests that stop a service", *arguments, environment=SMALL, needs=["converge"])]
+
+
+def outages() -> list[Step]:
     return [
         under_load("a rolling restart of Redis fails no request", "rolling_restart and redis"),
         under_load("a killed host loses nothing", "killed and leader"),
@@ -299,19 +303,25 @@ def lanes(suites: Collection[str]) -> list[list[Part]]:
     Only one platform runs at a time: two on two cores cause timeouts, and are no faster.
     """
     variants, large = "variants" in suites, {"clusters", "failover"} & set(suites)
+    with_servers = "servers" in suites
+    # The trial is the longest rotating suite, and has a second run of its own.
+    second_run = set(suites) != {"trial"}
+    local_tests = ["integration: modules against own servers", "runtime: tests and wheel"]
     return [
         [
             Part("lint", lint_quickly),
             Part("e2e", platform_hosts),
-            Part("e2e", platform_sound, after=["integration: modules against own servers", "runtime: tests and wheel"]),
-            Part("e2e", platform_faults, after=[TALKED]),
+            Part("e2e", lambda: platform_sound(second_run), after=local_tests),
+            *([Part("e2e", list, after=[TALKED])] if with_servers else []),  # only waits for the second lane
+            *([Part("e2e", services)] if "services" in suites else []),
+            *([Part("e2e", outages)] if "outages" in suites else []),
             *([Part("e2e", manual)] if "manual" in suites else []),
             *([Part("e2e", faults)] if "faults" in suites else []),
             *([Part("e2e", applications)] if "applications" in suites else []),
             *([Part("e2e", disasters)] if "disasters" in suites else []),
             *([Part("e2e", growth)] if "growth" in suites else []),
             Part("e2e", no_hosts),
-            *([Part("integration", integration_longest)] if "servers" in suites else []),
+            *([Part("integration", integration_longest)] if with_servers else []),
             *([Part("molecule", lambda: molecule_stage(ci=True))] if variants else []),
             *([Part("trial", trial), Part("trial", no_hosts)] if "trial" in suites else []),
             *([Part("clusters", lambda: clusters(large)), Part("clusters", no_hosts)] if large else []),
@@ -321,8 +331,8 @@ def lanes(suites: Collection[str]) -> list[list[Part]]:
             Part("quality", quality),
             Part("unit", unit),
             Part("integration", integration_alone, after=[HOSTS_ARE_UP]),
-            Part("integration", integration_database, after=[CONVERGED]),
-            Part("integration", integration_broker, after=[UNCHANGED]),
+            *([Part("integration", integration_database, after=[CONVERGED])] if with_servers else []),
+            *([Part("integration", integration_broker, after=[UNCHANGED])] if with_servers else []),
             *([Part("newest", newest, after=[REMOVED])] if variants else []),
         ],
         [Part("runtime", runtime_stage, after=[HOSTS_ARE_UP])],

@@ -7,7 +7,7 @@ from tests.tools import rotation, skips, stages, typecheck
 
 
 def test_each_role_is_in_exactly_one_row_of_the_table():
-    assert sorted([*rotation.EVERY_RUN, *rotation.BY_A_TEST, *rotation.IN_ROTATION, *rotation.NEVER]) == sorted(roles())
+    assert sorted([*rotation.EVERY_RUN, *rotation.IN_ROTATION, *rotation.NEVER]) == sorted(roles())
     assert rotation.roles_table() in (CHECKOUT / "docs/support-matrix.md").read_text()
 
 
@@ -30,6 +30,18 @@ def test_no_lane_waits_for_a_step_that_the_run_lacks(monkeypatch, suites):
     names = [f"{part.stage}: {step.name}" for part in parts for step in part.steps()]
     assert len(names) == len(set(names))
     assert {name for part in parts for name in part.after} <= set(names)
+
+
+def test_the_rotating_suites_run_every_step_of_the_lab(monkeypatch):
+    monkeypatch.setattr(stages, "servers", lambda *_size: {})
+    monkeypatch.setattr(stages, "built", lambda *_names: {})
+    runs = [
+        {step.name for lane in stages.lanes([suite]) for part in lane for step in part.steps()}
+        for suite in rotation.ROTATING
+    ]
+    steps = [*stages.e2e(), *stages.integration_database(), *stages.integration_broker()]
+    assert {step.name for step in steps} <= set().union(*runs)
+    assert all({"converge", "second run changes nothing", "the lab from end to end"} <= run for run in runs)
 
 
 def test_only_listed_skips_are_allowed(tmp_path):
