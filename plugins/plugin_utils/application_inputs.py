@@ -33,10 +33,10 @@ def native(value: Any) -> Any:
 
 
 def inventory_directory(variables: Mapping[str, Any]) -> Path:
-    """The directory of the first inventory source, which is the same for all hosts."""
+    """The directory of the first inventory source, which is the same for all hosts. Links are resolved, because paths can start at its parent."""
     for source in variables.get("ansible_inventory_sources") or []:
         if os.path.exists(source):
-            return Path(os.path.abspath(source if os.path.isdir(source) else os.path.dirname(source)))
+            return Path(os.path.realpath(source if os.path.isdir(source) else os.path.dirname(source)))
     return Path(variables.get("playbook_dir") or os.getcwd())
 
 

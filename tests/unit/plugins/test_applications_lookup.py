@@ -348,3 +348,11 @@ def test_with_central_logs_every_service_logs_to_the_journal(query):
         "rotated": ("journald", {}),
         "tagged": ("journald", {"tag": "x"}),
     }
+
+
+def test_a_path_beside_the_inventory_is_found_through_a_link_to_the_inventory(tmp_path):
+    (tmp_path / "production" / "inventory").mkdir(parents=True)
+    (tmp_path / "production" / "compose.yml").touch()
+    (tmp_path / "current").symlink_to("production/inventory")
+    directory = application_inputs.inventory_directory({"ansible_inventory_sources": [str(tmp_path / "current")]})
+    assert compose.absolute(directory, "compose.yml") == [tmp_path / "production" / "compose.yml"]
