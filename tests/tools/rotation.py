@@ -23,7 +23,7 @@ SUITES = {
     "variants": "three Molecule scenarios, and the newest Ansible",
 }
 #: Those that a commit selects from. The others run by name, and in `make test-all`.
-ROTATING = ("manual", "outages", "servers", "services", "trial", "variants")
+ROTATING = ("outages", "servers", "services", "trial", "variants")
 #: Applied to the three-host lab. Its second run of site fails if one of them is missing from the output.
 EVERY_RUN = frozenset(
     {
