@@ -57,7 +57,7 @@ class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
         given = self._task.args
         with open(os.environ["LOG"], "a") as file:
-            file.write(f"{'silence' if given['state'] == 'present' else 'tell of'} {given['host']} {' '.join(given['urls'])}\\n")
+            file.write(f"{'shorten' if int(given['minutes']) == 1 else 'silence'} {given['host']} {' '.join(given['urls'])}\\n")
         return super().run(tmp, task_vars)
 """
 
@@ -145,7 +145,7 @@ def test_nobody_is_told_of_a_host_meanwhile(tmp_path):
     platform = reboots(tmp_path, groups, platform_address="fd00::1")
     state = {"gw-1.example.com": {"reboot_reasons": ["its libraries are old"]}}
     told = "gw-1 https://[fd00::1]:9093"
-    turn = [f"silence {told}", "drain kong gw-1.example.com", "reboot gw-1.example.com", f"tell of {told}"]
+    turn = [f"silence {told}", "drain kong gw-1.example.com", "reboot gw-1.example.com", f"shorten {told}"]
     done = platform.run(state)
     assert done.returncode == 0, done.stdout[-4000:] + done.stderr
     assert platform.noted() == turn

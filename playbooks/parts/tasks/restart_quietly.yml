@@ -4,7 +4,7 @@
   block:
     - name: Silence this host's alerts
       ansible.builtin.include_tasks: silence.yml
-      vars: {silence_state: present}
+      vars: {__silence_minutes: 30}
       when: groups['monitoring'] | default([]) | length > 0
     - name: Restart or upgrade the service on this host
       ansible.builtin.include_role:
@@ -13,7 +13,6 @@
       loop: "{{ restart_roles }}"
       loop_control: {loop_var: role}
   always:
-    - name: Remove this host's alert silence
+    - name: Shorten this host's alert silence
       ansible.builtin.include_tasks: silence.yml
-      vars: {silence_state: absent}
       when: groups['monitoring'] | default([]) | length > 0

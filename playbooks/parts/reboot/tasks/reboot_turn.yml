@@ -21,7 +21,7 @@
 
     - name: Silence this host's alerts
       ansible.builtin.include_tasks: ../../tasks/silence.yml
-      vars: {silence_state: present, silence_minutes: "{{ __reboot_timeout_seconds | int // 60 + 30 }}"}
+      vars: {__silence_minutes: "{{ __reboot_timeout_seconds | int // 60 + 30 }}"}
       when: groups['monitoring'] | default([]) | length > 0
 
     - name: Drain the host
@@ -60,7 +60,6 @@
           The run stops here. Fix the cause and run the playbook again with -e rolling_reboot_before={{ __reboot_before }}. Other hosts:
           {{ __reboot_report | reject('match', inventory_hostname ~ ': ') | join('\n') }}
   always:
-    - name: Remove this host's alert silence
+    - name: Shorten this host's alert silence
       ansible.builtin.include_tasks: ../../tasks/silence.yml
-      vars: {silence_state: absent}
       when: __reboot_open and groups['monitoring'] | default([]) | length > 0
