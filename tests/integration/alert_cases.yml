@@ -371,6 +371,18 @@ Consul rejects the token of Prometheus:
     sutazai_consul_leader_known{host="a"}: 1
   fires: [ConsulDiscoveryStale]
   silent: [ComponentDown, HostDown]
+scrapes have just begun to time out:
+  series: &timeouts
+    up{job="consul",host="a"}: 1
+    up{job="rabbitmq",host="a"}: 1 then 0
+    scrape_duration_seconds{job="rabbitmq",host="a"}: 0.1 then 5
+  seconds: 25
+  fixed_time: true
+  silent: [ComponentDown]
+scrapes time out for a minute without overload:
+  series: *timeouts
+  seconds: 60
+  fires: [ComponentDown]
 one scrape of an overloaded host times out for ten minutes:
   series: &slow_scrape
     node_load1{host="a"}: 30

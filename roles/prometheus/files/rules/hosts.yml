@@ -36,10 +36,12 @@ groups:
           summary: Host {{ $labels.host }} is unreachable.
           runbook: docs/alerts.md#hostdown
       # If Consul has a leader but every scrape of it fails, the token is lost. ConsulDiscoveryStale reports that.
+      # A slow scrape can be stored between the evaluations of instance:up:overloaded and this rule, so a timeout counts only after 30 seconds.
       - alert: ComponentDown
         expr: >-
           up{job!~"queues|units|ai-agent|probe|postgresql-exporter",host!=""} == 0 and on (host) up{job!~"units|probe|postgresql-exporter"} == 1
           unless instance:up:overloaded
+          unless (scrape_duration_seconds > 4 and max_over_time(up[30s]) == 1)
           unless on (job) (max by (job) (up{job="consul"}) == 0 and on () sutazai_consul_leader_known == 1)
         for: 20s
         labels: {severity: critical}
