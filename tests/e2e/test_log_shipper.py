@@ -59,6 +59,8 @@ def test_a_request_id_finds_the_lines_of_the_load_balancer_and_the_agent(member,
     lines = arrived(stores[-1], f"{accepted} {audit}", 2)
     assert {line.get("service") or line["unit"] for line in lines} == {"haproxy.service", "ai-agent"}
     assert [line["status"] for line in arrived(stores[-1], f"{rejected} audit | unpack_json")] == ["401"]
+    gateway = arrived(stores[-1], f"{accepted} unit:=envoy-gateway.service | unpack_json")
+    assert {line["method"] for line in gateway} == {"GET"}
 
 
 @pytest.mark.hosts("swarm_managers")

@@ -358,6 +358,7 @@ def access_log() -> dict[str, Any]:
         "time": "%START_TIME%",
         "request_id": "%REQ(X-REQUEST-ID)%",
         "trace_id": "%TRACE_ID%",
+        "traceparent": "%REQ(TRACEPARENT)%",  # without tracing, only this has the trace ID
         "client": "%DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%",
         "method": "%REQ(:METHOD)%",
         "host": "%REQ(:AUTHORITY)%",

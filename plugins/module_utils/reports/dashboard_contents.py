@@ -3,7 +3,11 @@
 from __future__ import annotations
 
 from ansible_collections.sutazai.platform.plugins.module_utils.reports.panels import THIRD, WHOLE, Dashboard, Panel, Row
-from ansible_collections.sutazai.platform.plugins.module_utils.reports.status_contents import DISKS, SATURATION, latency
+from ansible_collections.sutazai.platform.plugins.module_utils.reports.status_contents import (
+    DISK_USAGE,
+    SATURATION,
+    latency,
+)
 
 ALERTS = 'ALERTS{alertstate="firing",alertname!="Watchdog"}'
 BEHIND = (
@@ -148,9 +152,7 @@ HOSTS = Dashboard(
                 ),
                 Panel(
                     "Disk usage",
-                    {
-                        "{{host}} {{mountpoint}}": f"(1 - node_filesystem_avail_bytes{DISKS} / node_filesystem_size_bytes) * 100"
-                    },
+                    {"{{host}} {{mountpoint}}": f"({DISK_USAGE}) * 100"},
                     "%",
                     keep="highest",
                 ),

@@ -12,6 +12,11 @@ Groups = Mapping[str, Sequence[str]]
 
 #: A host that is a container has single files below /etc as mount points.
 DISKS = '{fstype!~"tmpfs|ramfs|overlay|squashfs",mountpoint!~"/etc/.+"}'
+#: As df shows it: the blocks that are reserved for root count neither as used nor as available.
+DISK_USAGE = (
+    f"1 - node_filesystem_avail_bytes{DISKS}"
+    " / (node_filesystem_size_bytes - node_filesystem_free_bytes + node_filesystem_avail_bytes > 0)"
+)
 MODEL_REQUESTS = '{method="POST",route=~"/v1/(tasks|chat/completions|completions|responses|embeddings)"}'
 UP_OR_DOWN = Scale(color="red", steps=[(1, "green")], texts={0: "Down", 1: "Up"})
 FULLNESS = Scale("ratio", "green", [(0.8, "orange"), (0.9, "red")])
@@ -46,7 +51,7 @@ SATURATION = " or ".join(
     (
         # A device can have several mount points.
         "max by (host, resource) (label_replace(topk by (host, device) (1, "
-        f"1 - node_filesystem_avail_bytes{DISKS} / (node_filesystem_size_bytes > 0) unless node_filesystem_readonly == 1"
+        f"{DISK_USAGE} unless node_filesystem_readonly == 1"
         '), "resource", "disk $1", "mountpoint", "(.*)"))',
         usage("1 - node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes", "memory"),
         usage("redis_memory_used_bytes / (redis_memory_max_bytes > 0)", "Redis memory"),
@@ -94,8 +99,8 @@ STATS = (
         "Error budget left",
         f"clamp_min(1 - {monthly('errors')} / (0.0001 * {monthly('requests')} > 0), 0)",
         Scale("ratio", "red", [(0.0001, "orange"), (0.25, "green")]),
-        "99.99 % over up to 30 days",
-        empty="No requests",
+        "Target: 99.99 % over 30 days",
+        empty="Not known yet",
         needs="load_balancers",
     ),
     *(
