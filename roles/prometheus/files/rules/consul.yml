@@ -5,7 +5,7 @@ groups:
       - alert: ConsulHasNoLeader
         expr: >-
           (sum(consul_server_isLeader) != 1 or absent(consul_server_isLeader)) unless max(sutazai_consul_leader_known) == 1
-          unless on () instance:up:overloaded{job=~"consul|checks"}
+          unless on () (up{job=~"consul|checks"} == 0 and instance:up:or_overloaded == 1)
         for: 20s
         labels: {severity: critical}
         annotations:

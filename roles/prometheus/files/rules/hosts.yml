@@ -13,11 +13,13 @@ groups:
           max by (host) (max_over_time(node_load1[3m])) / count by (host) (last_over_time(node_cpu_seconds_total{mode="idle"}[3m]))
       # A scrape that times out while its host or a monitoring host is overloaded does not show that the target is down. That excuse ends
       # 15 minutes after the target's last successful scrape, or 3 minutes after its host's. A refused connection fails at once, and has none.
-      - record: instance:up:overloaded
+      # The value is 1 for a target that is up or has that excuse. One query decides both, because a slow scrape can be stored between two rules.
+      - record: instance:up:or_overloaded
         expr: >-
-          (up == 0 and scrape_duration_seconds > 4 and max_over_time(up[15m]) == 1 and on (host) max_over_time(up[3m]) == 1)
+          1 + ((up == 0 and scrape_duration_seconds > 4 and max_over_time(up[15m]) == 1 and on (host) max_over_time(up[3m]) == 1)
           and (up and on (host) host:node_load1_per_cpu:max3m > 2
-          or up and on () (host:node_load1_per_cpu:max3m > 2 and on (host) up{job="prometheus"}))
+          or up and on () (host:node_load1_per_cpu:max3m > 2 and on (host) up{job="prometheus"})))
+          or up
       - alert: HostOverloaded
         expr: host:node_load1_per_cpu:max3m > 2
         for: 15m
@@ -29,18 +31,18 @@ groups:
       - alert: HostDown
         expr: >-
           up{job="consul"} == 0 unless on (host) up{job!~"consul|units|probe|postgresql-exporter"} == 1
-          unless instance:up:overloaded
+          unless instance:up:or_overloaded == 1
         for: 20s
         labels: {severity: critical}
         annotations:
           summary: Host {{ $labels.host }} is unreachable.
           runbook: docs/alerts.md#hostdown
       # If Consul has a leader but every scrape of it fails, the token is lost. ConsulDiscoveryStale reports that.
-      # A slow scrape can be stored between the evaluations of instance:up:overloaded and this rule, so a timeout counts only after 30 seconds.
+      # The load average lags behind the start of an overload, so a timeout counts only after 30 seconds.
       - alert: ComponentDown
         expr: >-
           up{job!~"queues|units|ai-agent|probe|postgresql-exporter",host!=""} == 0 and on (host) up{job!~"units|probe|postgresql-exporter"} == 1
-          unless instance:up:overloaded
+          unless instance:up:or_overloaded == 1
           unless (scrape_duration_seconds > 4 and max_over_time(up[30s]) == 1)
           unless on (job) (max by (job) (up{job="consul"}) == 0 and on () sutazai_consul_leader_known == 1)
         for: 20s

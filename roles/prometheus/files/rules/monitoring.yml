@@ -51,7 +51,7 @@ groups:
         expr: >-
           time() - min by (host) (sutazai_consul_last_read_timestamp_seconds) > 150
           or (max by (host) (sutazai_consul_leader_known) == 1 and on () max(up{job="consul"}) == 0
-          unless on () instance:up:overloaded{job="consul"})
+          unless on () instance:up:or_overloaded{job="consul"} == 1)
         for: 1m
         labels: {severity: critical}
         annotations:

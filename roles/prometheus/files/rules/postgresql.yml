@@ -22,7 +22,7 @@ groups:
           summary: PostgreSQL replica {{ $labels.name }} has a replication lag of {{ $value | humanize1024 }}B.
           runbook: docs/alerts.md#postgresqlreplicalags
       - alert: PostgreSQLUnreachable
-        expr: max by (job) (up{job="postgresql"}) == 0 unless on (job) instance:up:overloaded
+        expr: max by (job) (up{job="postgresql"}) == 0 unless on (job) (up == 0 and instance:up:or_overloaded == 1)
         for: 1m
         labels: {severity: critical}
         annotations:

@@ -7,7 +7,7 @@ groups:
           sum by (job) (up{job="rabbitmq"}) * 2 <= count by (job) (up{job="rabbitmq"})
           unless (max by (job) (count by (job, host) (erlang_vm_dist_node_state{job="rabbitmq",peer=~"rabbit@.+"} == 3)) + 1) * 2
           > count by (job) (up{job="rabbitmq"})
-          unless on (job) instance:up:overloaded
+          unless on (job) (up == 0 and instance:up:or_overloaded == 1)
         for: 30s
         labels: {severity: critical}
         annotations:

@@ -17,7 +17,9 @@ groups:
           summary: Redis on {{ $labels.host }} is using {{ $value | humanizePercentage }} of maxmemory.
           runbook: docs/alerts.md#redismemoryfull
       - alert: RedisUnreachable
-        expr: (max by (job) (up{job="redis"}) == 0 or max by (job) (redis_up{job="redis"}) == 0) unless on (job) instance:up:overloaded
+        expr: >-
+          (max by (job) (up{job="redis"}) == 0 or max by (job) (redis_up{job="redis"}) == 0)
+          unless on (job) (up == 0 and instance:up:or_overloaded == 1)
         for: 1m
         labels: {severity: critical}
         annotations:
