@@ -1,6 +1,7 @@
 ---
 # Cases that test_alert_rules.py runs with all rule files, at several values of prometheus_interval_seconds.
-# A series is `VALUE` or `BEFORE then AFTER`, and changes after 3 minutes. `+2` is a counter that grows by 2 per second, and `gone` ends a series.
+# A series is `VALUE` or `BEFORE then AFTER`, and changes after 3 minutes. `+2` is a counter that grows by 2 per second, `gone` ends a series, and
+# `none` has no sample.
 # `fires` names alerts that are silent before the change and fire once, `seconds` after it (default 120). Longer intervals get three more scrapes.
 # `still` names alerts that fire at that time, and may have fired before. With `fixed_time`, no interval gets more scrapes.
 every request fails at low traffic:
@@ -396,3 +397,63 @@ that scrape keeps timing out:
   series: *slow_scrape
   seconds: 940
   fires: [ComponentDown]
+a check has just begun to fail on an overloaded host, and on a host with Neo4j:
+  series:
+    up{job="checks",host="m"}: 1
+    node_load1{host="a"}: 30
+    node_cpu_seconds_total{host="a",cpu="0",mode="idle"}: 1
+    sutazai_failing_checks{job="checks",host="a",service="edge"}: none then 1
+    sutazai_failing_checks{job="checks",host="b",service="neo4j"}: none then 1
+  seconds: 110
+  fixed_time: true
+  silent: [ServiceFails]
+a check fails on a host that is not overloaded:
+  series:
+    up{job="checks",host="m"}: 1
+    sutazai_failing_checks{job="checks",host="a",service="edge"}: none then 1
+  seconds: 60
+  fires: [ServiceFails]
+a check keeps failing on an overloaded host:
+  series:
+    up{job="checks",host="m"}: 1
+    node_load1{host="a"}: 30
+    node_cpu_seconds_total{host="a",cpu="0",mode="idle"}: 1
+    sutazai_failing_checks{job="checks",host="a",service="edge"}: none then 1
+  seconds: 220
+  fires: [ServiceFails]
+a long backup has stopped Neo4j:
+  series:
+    up{job="checks",host="m"}: 1
+    sutazai_failing_checks{job="checks",host="a",service="neo4j"}: none then 1
+    node_systemd_unit_state{host="a",name="neo4j-backup.service",state="activating"}: 0 then 1
+  seconds: 400
+  silent: [ServiceFails]
+Neo4j is down without a backup:
+  series:
+    up{job="checks",host="m"}: 1
+    sutazai_failing_checks{job="checks",host="a",service="neo4j"}: none then 1
+    node_systemd_unit_state{host="a",name="neo4j-backup.service",state="activating"}: 0
+  seconds: 220
+  fires: [ServiceFails]
+the gateways fail their health checks but serve the probe:
+  series:
+    haproxy_backend_active_servers{job="edge",host="a",proxy="gateways"}: 3 then 0
+    probe_success{job="probe",host="a",url="u"}: 1
+  silent: [NoGateway]
+the gateways fail their health checks and the probe:
+  series:
+    haproxy_backend_active_servers{job="edge",host="a",proxy="gateways"}: 3 then 0
+    probe_success{job="probe",host="a",url="u"}: 1 then 0
+  fires: [NoGateway]
+the scrapes of an overloaded model server and Neo4j primary time out:
+  series:
+    node_load1{host="a"}: 30
+    node_cpu_seconds_total{host="a",cpu="0",mode="idle"}: 1
+    up{job="consul",host="a"}: 1
+    up{job="ollama",host="a"}: 1 then 0
+    scrape_duration_seconds{job="ollama",host="a"}: 0.1 then 5
+    up{job="neo4j",host="a"}: 1 then 0
+    scrape_duration_seconds{job="neo4j",host="a"}: 0.1 then 5
+    sutazai_neo4j_holds_lock{host="a"}: 1 then gone
+    sutazai_neo4j_holds_lock{host="b"}: 0
+  silent: [NoModelServer, Neo4jHasNoPrimary, ComponentDown]

@@ -41,6 +41,9 @@ def samples(course: str, interval: int, end: int) -> str:
         step = after if after and second >= FAULT_SECONDS else before
         if step == "gone":
             return " ".join([*values, "stale"])
+        if step == "none":
+            values.append("_")
+            continue
         start, counts, rate = step.partition("+")
         if not counts:
             value = float(start)
@@ -87,6 +90,31 @@ def test_alerts_hold_at_each_permitted_interval(interval, tmp_path):
     done = subprocess.run(
         ["promtool", "test", "rules", *tmp_path.glob("*.yml")], capture_output=True, text=True, check=False
     )
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+@pytest.mark.skipif(not shutil.which("promtool"), reason="no promtool: install Debian's package prometheus")
+@pytest.mark.parametrize(
+    ("alert", "counter"),
+    [
+        ("AlertmanagerFailedToSendAlerts", "alertmanager_notifications_failed_total"),
+        ("PrometheusRuleFailures", "prometheus_rule_evaluation_failures_total"),
+        ("PrometheusDropsAlerts", "prometheus_notifications_dropped_total"),
+    ],
+)
+def test_two_isolated_failures_raise_no_alert(alert, counter, tmp_path):
+    fired = f'max_over_time(ALERTS{{alertstate="firing",alertname="{alert}"}}[15m])'
+    tests = [
+        {
+            "interval": "10s",
+            "input_series": [{"series": counter, "values": f"0+0x30 1+0x{samples_between} 2+0x70"}],
+            "promql_expr_test": [{"expr": fired, "eval_time": "15m", "exp_samples": []}],
+        }
+        for samples_between in (11, 13, 16)
+    ]
+    path = tmp_path / "suite.yml"
+    path.write_text(yaml.safe_dump({"rule_files": [FILES[alert]], "evaluation_interval": "10s", "tests": tests}))
+    done = subprocess.run(["promtool", "test", "rules", path], capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
 
 

@@ -80,7 +80,7 @@ def test_each_finds_what_the_inventory_and_consul_name(pair, host):
 def test_a_service_that_fails_its_check_is_named_but_not_one_that_only_doesnt_lead(pair, host):
     failing = until(lambda: query(pair, host, "sutazai_failing_checks > 0"))
     assert [(one["host"], one["service"]) for one in failing] == [("consul-1", "ollama")]
-    (alert,) = until(lambda: query(pair, host, 'ALERTS{alertname="ServiceFails"}'))
+    (alert,) = until(lambda: query(pair, host, 'ALERTS{alertname="ServiceFails"}'), 300)  # later on a busy machine
     assert (alert["host"], alert["service"]) == ("consul-1", "ollama")
 
 

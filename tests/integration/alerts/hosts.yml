@@ -77,7 +77,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, service: neo4j, host: graph-1}
             exp_annotations:
-              summary: "neo4j on graph-1 is failing its Consul health check and receives no traffic."
+              summary: "neo4j on graph-1 is failing its Consul health check."
               runbook: docs/alerts.md#servicefails
   - name: workers that systemd starts again end at once
     interval: 10s
@@ -102,7 +102,7 @@ tests:
         alertname: ServiceFails
         exp_alerts:
           - exp_labels: {severity: critical, service: fabio, host: a-2}
-            exp_annotations: {summary: "fabio on a-2 is failing its Consul health check and receives no traffic.", runbook: docs/alerts.md#servicefails}
+            exp_annotations: {summary: "fabio on a-2 is failing its Consul health check.", runbook: docs/alerts.md#servicefails}
   - name: a host comes back at 120 s without its agents, and one of them stays registered
     interval: 10s
     input_series:

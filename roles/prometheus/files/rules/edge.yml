@@ -1,8 +1,9 @@
 groups:
   - name: edge
     rules:
+      # If all health checks fail, HAProxy sends requests to all gateways anyway. A successful probe shows that they serve.
       - alert: NoGateway
-        expr: max by (job) (haproxy_backend_active_servers{proxy="gateways"}) == 0
+        expr: max by (job) (haproxy_backend_active_servers{proxy="gateways"}) == 0 unless on () probe_success{job="probe"} == 1
         for: 10s
         labels: {severity: critical}
         annotations:

@@ -22,7 +22,8 @@ groups:
       # Consul's checks decide. If Consul has none, the scrapes of the servers' proxies decide.
       - alert: NoModelServer
         expr: >-
-          max by (service) (label_replace(up{job=~"ollama|llama-server"}, "service", "$1", "job", "(.*)")
+          max by (service) (label_replace(instance:up:or_overloaded{job=~"ollama|llama-server"} and up or up{job=~"ollama|llama-server"},
+          "service", "$1", "job", "(.*)")
           unless on (service) sutazai_service_healthy
           or sutazai_service_healthy{service=~"ollama|llama-server"}) == 0
         for: 30s

@@ -1,9 +1,9 @@
 groups:
   - name: monitoring
     rules:
-      # Alertmanager repeats a failed notification. `for` exceeds the range, so a single failure does not fire.
+      # Alertmanager repeats a failed notification. `for` exceeds twice the range, so two isolated failures do not fire.
       - alert: AlertmanagerFailedToSendAlerts
-        expr: sum by (host, integration) (increase(alertmanager_notifications_failed_total[5m])) > 0
+        expr: sum by (host, integration) (increase(alertmanager_notifications_failed_total[150s])) > 0
         for: 6m
         labels: {severity: critical}
         annotations:
@@ -24,15 +24,16 @@ groups:
           summary: Prometheus on {{ $labels.host }} has rejected its configuration.
           runbook: docs/alerts.md#prometheusbadconfig
       - alert: PrometheusRuleFailures
-        expr: sum by (host, rule_group) (increase(prometheus_rule_evaluation_failures_total[5m])) > 0
+        expr: sum by (host, rule_group) (increase(prometheus_rule_evaluation_failures_total[150s])) > 0
         for: 6m
         labels: {severity: critical}
         annotations:
           summary: Prometheus on {{ $labels.host }} cannot evaluate a rule in {{ $labels.rule_group }}.
           runbook: docs/alerts.md#prometheusrulefailures
+      # At the longest interval, Prometheus repeats an alert every 2 minutes.
       - alert: PrometheusDropsAlerts
-        expr: sum by (host) (increase(prometheus_notifications_dropped_total[5m])) > 0
-        for: 6m
+        expr: sum by (host) (increase(prometheus_notifications_dropped_total[3m])) > 0
+        for: 7m
         labels: {severity: critical}
         annotations:
           summary: Prometheus on {{ $labels.host }} reaches no Alertmanager, and drops its alerts.

@@ -3,7 +3,9 @@ groups:
     rules:
       # Only a primary and its standby have these metrics. A backup stops Neo4j but keeps the lock, so it has more time.
       - alert: Neo4jHasNoPrimary
-        expr: max(sutazai_neo4j_holds_lock) == 0 or max(max_over_time(sutazai_neo4j_primary[15m])) == 0 and max(sutazai_neo4j_primary offset 15m) >= 0
+        expr: >-
+          (max(sutazai_neo4j_holds_lock) == 0 or max(max_over_time(sutazai_neo4j_primary[15m])) == 0 and max(sutazai_neo4j_primary offset 15m) >= 0)
+          unless on () (up{job="neo4j"} == 0 and instance:up:or_overloaded == 1)
         for: 1m
         labels: {severity: critical}
         annotations:
