@@ -116,6 +116,7 @@ bugfixes:
   - otel_collector - a full queue no longer gives the other destinations duplicate spans.
   - grafana - a new server never has the password ``admin``, downloads no plugins, and restarts after a certificate renewal.
   - grafana, victoriametrics - a changed inventory leaves no duplicate dashboards.
+  - prometheus - on Debian 13, an alert's ``generatorURL`` opens its query in the classic web UI.
   - grafana - values with ``#`` or ``;`` are quoted. Preflight refuses nested values, and a version that the download URL does not name.
   - jaeger - the health check uses the stable API, which Jaeger 2.21 still has.
   - celery - a worker that stops responding after a broker failure is restarted, and each connection has its own control queue.

@@ -61,6 +61,13 @@ def test_a_browser_shows_the_components_and_their_leaders(member):
     assert "The query failed" not in html
 
 
+def test_the_graph_link_of_an_alert_leads_to_the_classic_web_ui(node):
+    page = read(node, "/classic/graph")
+    assert 'id="graph_container"' in page
+    shown = ask(node, "/graph?g0.expr=up", node.variables["prometheus_password"], "--fail --location")
+    assert "location.replace(`/classic" in shown or 'id="graph_container"' in shown
+
+
 def test_the_links_of_every_alert_lead_to_a_section_of_the_runbook(node):
     groups = json.loads(read(node, "/api/v1/rules?type=alert"))["data"]["groups"]
     runbook, start = read(node, "/user/runbook.html"), f"https://{node.address}:9090/user/"

@@ -13,7 +13,7 @@ OLLAMA_MB = 7168
 #: The agent image's root file system, its layer and its archive.
 IMAGE_BUILD_MB = 1536
 METRICS_BYTES_PER_HOST_AND_DAY = 12_700_000
-#: A planning value for a trace of eight spans with Badger's indexes.
+#: A planning value. Badger stores a generated trace of eight spans with six attributes each in 5,600 bytes, and needs space for compaction.
 TRACE_BYTES = 10_000
 SETTING = "preflight_disk_required_mb"
 

@@ -7,6 +7,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.reports.status_co
     DISK_USAGE,
     SATURATION,
     latency,
+    service,
 )
 
 ALERTS = 'ALERTS{alertstate="firing",alertname!="Watchdog"}'
@@ -16,6 +17,9 @@ BEHIND = (
 )
 MODELS_QUEUE = '{job="ollama",proxy=~"queue-.*"}'
 GATEWAYS = '{proxy="gateways"}'
+FABIO_UPSTREAMS = '{job="gateway",envoy_cluster_name=~".*fabio"}'
+WORKER_POOLS = '{service=~"workers/.+"}'
+ON_PRIMARY = "and sutazai_neo4j_holds_lock == 1"
 
 OVERVIEW = Dashboard(
     "overview",
@@ -459,4 +463,94 @@ CHROMA = Dashboard(
     needs="chroma",
 )
 
-DASHBOARDS = (OVERVIEW, HOSTS, EDGE, AGENTS, MODELS, RABBITMQ, REDIS, POSTGRESQL, CONSUL, TRACES, BACKUPS, CHROMA)
+# Fabio has no Prometheus metrics before version 1.6, so these are from Consul and from the Envoy gateways.
+FABIO = Dashboard(
+    "fabio",
+    "Fabio",
+    [
+        Row(
+            "",
+            [
+                Panel("Health (1 = passing)", {"{{host}}": f"max by (host) ({service('fabio')})"}),
+                Panel(
+                    "Request rate from Envoy gateways",
+                    {"{{host}}": f"sum by (host) (rate(envoy_cluster_upstream_rq_total{FABIO_UPSTREAMS}[150s]))"},
+                    "/s",
+                ),
+                Panel(
+                    "Retries by Envoy gateways",
+                    {"{{host}}": f"sum by (host) (rate(envoy_cluster_upstream_rq_retry{FABIO_UPSTREAMS}[150s]))"},
+                    "/s",
+                ),
+                Panel(
+                    "In-flight requests from Envoy gateways",
+                    {"{{host}}": f"sum by (host) (envoy_cluster_upstream_rq_active{FABIO_UPSTREAMS})"},
+                ),
+            ],
+        )
+    ],
+    needs="fabio",
+)
+
+WORKERS = Dashboard(
+    "workers",
+    "Workers",
+    [
+        Row(
+            "",
+            [
+                Panel(
+                    "Concurrency",
+                    {"{{service}}": f"max by (service) (sutazai_autoscaler_running_replicas{WORKER_POOLS})"},
+                    description="The sum over all hosts, for each pool that the autoscaler scales.",
+                ),
+                Panel(
+                    "Concurrency limit",
+                    {"{{service}}": f"max by (service) (sutazai_autoscaler_max_replicas{WORKER_POOLS})"},
+                ),
+                *(
+                    Panel(
+                        title,
+                        {
+                            "{{service}}": f'max by (service) (sutazai_autoscaler_metric_per_replica{{service=~"workers/.+",metric=~"{metric}.*"}})'
+                        },
+                        unit,
+                    )
+                    for title, metric, unit in (
+                        ("Queue wait", "queue_seconds", "s"),
+                        ("Utilization (1 = all workers busy)", "queue_busy", ""),
+                    )
+                ),
+            ],
+        )
+    ],
+    needs="agents",
+)
+
+# Only a primary and its standby have metrics.
+NEO4J = Dashboard(
+    "neo4j",
+    "Neo4j",
+    [
+        Row(
+            "",
+            [
+                Panel("Role (1 = primary, 0 = standby)", {"{{host}}": "sutazai_neo4j_primary"}),
+                Panel("Standby can be promoted (1 = yes)", {"{{host}}": f"sutazai_neo4j_standby_ready {ON_PRIMARY}"}),
+                Panel("Replication lag", {"{{host}}": f"sutazai_neo4j_standby_lag_seconds {ON_PRIMARY}"}, "s"),
+                Panel(
+                    "Transaction logs that a failover replays",
+                    {"{{host}}": f"sutazai_neo4j_replay_bytes / 1048576 {ON_PRIMARY}"},
+                    "MiB",
+                ),
+            ],
+        )
+    ],
+    needs="neo4j",
+    minimum_hosts=2,
+)
+
+DASHBOARDS = (
+    *(OVERVIEW, HOSTS, EDGE, AGENTS, MODELS, RABBITMQ, REDIS, POSTGRESQL, CONSUL, TRACES),
+    *(BACKUPS, CHROMA, FABIO, WORKERS, NEO4J),
+)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 from ansible_collections.sutazai.platform.plugins.module_utils.reports import status_panels
@@ -20,14 +21,14 @@ def present(groups: Mapping[str, Sequence[str]]) -> list[Dashboard]:
     """What the inventory has something to show for."""
     found = []
     for dashboard in DASHBOARDS:
-        if dashboard.needs and not groups.get(dashboard.needs):
+        if dashboard.needs and len(groups.get(dashboard.needs, ())) < dashboard.minimum_hosts:
             continue
         rows = []
         for row in dashboard.rows:
             panels = [panel for panel in row.panels if not panel.needs or groups.get(panel.needs)]
             if panels:
                 rows.append(Row(row.title, panels))
-        found.append(Dashboard(dashboard.name, dashboard.title, rows, dashboard.needs))
+        found.append(replace(dashboard, rows=rows))
     return found
 
 

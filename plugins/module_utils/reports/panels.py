@@ -36,6 +36,8 @@ class Dashboard:
     title: str
     rows: Sequence[Row]
     needs: str = ""
+    #: The group `needs` must have at least this many hosts.
+    minimum_hosts: int = 1
 
 
 @dataclass(frozen=True)

@@ -188,10 +188,11 @@ __prometheus_probe_jobs:
     static_configs: "{{ __prometheus_probes }}"
 
 __prometheus_page_directory: "{{ __prometheus_configuration }}/status"
-# Debian 13 has only the classic web UI.
-__prometheus_classic: "{{ '' if ansible_facts.distribution_major_version | default('') == '12' else '/classic' }}"
+# Debian 13 shows this notice in place of the React UI, until the package's install-ui.sh installs that.
+__prometheus_ui_notice: /usr/share/prometheus/web/no-ui/index.html
+__prometheus_react_directory: /usr/share/prometheus/web/static/react
 __prometheus_page_links: >-
-  {%- set links = [{'kind': 'graphs', 'title': 'Prometheus', 'url': __prometheus_classic ~ '/graph'}] -%}
+  {%- set links = [{'kind': 'graphs', 'title': 'Prometheus', 'url': '/graph'}] -%}
   {%- for kind, title, group, variable, port, path in [
         ('graphs', 'Grafana', 'grafana', 'grafana_port', 3000, '/dashboards'),
         ('graphs', 'Dashboards', 'victoriametrics', 'victoriametrics_port', 8428, '/vmui/#/dashboards'),

@@ -37,6 +37,11 @@ def test_there_is_nothing_about_what_the_inventory_does_not_have():
     assert "RabbitMQ" in few
 
 
+def test_neo4j_has_a_dashboard_only_with_a_standby():
+    assert "Neo4j" not in titles({**ALL, "neo4j": ["a"]})
+    assert "Neo4j" in titles({**ALL, "neo4j": ["a", "b"]})
+
+
 def test_files_are_in_the_order_in_which_they_are_shown():
     names = [file["name"] for file in dashboards(ALL, "victoriametrics")]
     assert names == sorted(names)
