@@ -17,6 +17,8 @@
         path: "{{ new_inventory | default('') }}"
         name: "{{ new_inventory_name | default('') }}"
         hosts: "{{ new_inventory_hosts | default(omit) }}"
+        ssh_hosts: "{{ new_inventory_ssh_hosts | default(omit) }}"
+        bastion: "{{ new_inventory_bastion | default('') }}"
         user: "{{ new_inventory_user | default('') }}"
         subnet: "{{ new_inventory_subnet | default('') }}"
         vip: "{{ new_inventory_vip | default('') }}"

@@ -17,6 +17,7 @@ COLLECTION = os.path.dirname(os.path.dirname(os.path.dirname(os.path.realpath(__
 EXAMPLE = os.path.join(COLLECTION, "examples", "inventory")
 SHARED_HOSTS = os.path.join(COLLECTION, "examples", "shared_hosts.yml")
 SECRETS = os.path.join("group_vars", "all", "vault.example.yml")
+TEXT_OPTIONS = ("user", "bastion", "subnet", "vip", "alert_webhook")
 
 
 class ActionModule(ActionBase):
@@ -52,10 +53,10 @@ class ActionModule(ActionBase):
             for file in names:
                 with open(os.path.join(folder, file), encoding="utf-8") as handle:
                     files[os.path.relpath(handle.name, EXAMPLE)] = new_inventory.named(handle.read(), name)
-        options = {key: str(self._task.args.get(key) or "") for key in ("user", "subnet", "vip", "alert_webhook")}
+        options = {key: str(self._task.args.get(key) or "") for key in TEXT_OPTIONS}
         hosts = self._task.args.get("hosts")
         if hosts is None:
-            if given := [f"new_inventory_{key}" for key, value in options.items() if value]:
+            if given := [f"new_inventory_{key}" for key in (*TEXT_OPTIONS, "ssh_hosts") if self._task.args.get(key)]:
                 raise topology.InvalidTopology(f"{given[0]} needs a list of hosts: {topology.SYNTAX}")
             return files, None
         webhook = options["alert_webhook"]
@@ -63,7 +64,7 @@ class ActionModule(ActionBase):
             raise topology.InvalidTopology("new_inventory_alert_webhook is not an http:// or https:// URL.")
         planned = topology.plan(hosts, options["subnet"], options["vip"], monitoring=bool(webhook))
         with open(SHARED_HOSTS, encoding="utf-8") as handle:
-            files = new_inventory.for_topology(files, handle.read(), planned, options["user"], webhook)
+            files = new_inventory.for_topology(files, handle.read(), planned, options, self._task.args.get("ssh_hosts"))
         if webhook:
             files[SECRETS] += f"vault_alert_webhook: {json.dumps(webhook)}\n"
         return files, planned

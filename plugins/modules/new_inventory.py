@@ -27,6 +27,14 @@ options:
       - One host gives a trial without high availability. Two hosts are not supported. Up to five hosts use Redis Sentinel, and six or more use Redis
         Cluster.
     type: raw
+  ssh_hosts:
+    description:
+      - The SSH addresses of hosts that the controller does not reach at their addresses in O(hosts), in the same formats as O(hosts).
+      - Each address is C([user@]host[:port]), and sets the host's C(ansible_user), C(ansible_host) and C(ansible_port).
+    type: raw
+  bastion:
+    description: An SSH jump host, as C([user@]host[:port]), through which the controller reaches all hosts.
+    type: str
   user:
     description: The SSH user for Ansible. Defaults to the user in your SSH configuration.
     type: str

@@ -10,6 +10,7 @@ import string
 import uuid
 from collections.abc import Callable, Mapping
 
+from .ssh_access import host_variables
 from .topology import Topology, hosts_file
 
 #: The example's platform_name, wherever it stands.
@@ -63,15 +64,17 @@ def with_values(text: str, values: Mapping[str, object]) -> str:
 
 
 def for_topology(
-    example: Mapping[str, str], shared_hosts: str, topology: Topology, user: str, alert_webhook: str
+    example: Mapping[str, str], shared_hosts: str, topology: Topology, options: Mapping[str, str], ssh_hosts: object
 ) -> dict[str, str]:
     """The example's files, by relative path, with other hosts and the settings that follow from them."""
     files = {path: text for path, text in example.items() if path.startswith("group_vars/")}
-    files["hosts.yml"] = hosts_file(topology)
+    bastion = options["bastion"]
+    files["hosts.yml"] = hosts_file(topology, host_variables(topology, ssh_hosts, bastion))
     files[MAIN] = with_values(
         files[MAIN],
         {
-            "ansible_user": user or None,
+            "ansible_user": options["user"] or None,
+            "ansible_ssh_common_args": f"-o ProxyJump={bastion}" if bastion else None,
             "platform_subnet": str(topology.subnet),
             "platform_vip": str(topology.vip) if topology.vip else None,
         },
@@ -94,7 +97,7 @@ def for_topology(
             "agent_maximum_replicas": 4 * agents,
         },
     )
-    if alert_webhook:  # such URLs often contain a token
+    if options["alert_webhook"]:  # such URLs often contain a token
         files["group_vars/monitoring.yml"] += (
             '\nalertmanager_receivers:\n  - webhook: {url: "{{ vault_alert_webhook }}"}\n'
         )

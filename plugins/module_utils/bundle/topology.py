@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import ipaddress
+import json
 import re
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
 #: Consul and RabbitMQ identify a host by the first label of its name.
@@ -61,7 +62,7 @@ def _address(text: str, owner: str) -> ipaddress.IPv4Address:
     return address
 
 
-def parse_hosts(given: object) -> dict[str, ipaddress.IPv4Address]:
+def pairs(given: object, syntax: str) -> Iterator[tuple[str, str]]:
     """Reads `name=address,name=address`, a list of such pairs, or a mapping from names to addresses."""
     if isinstance(given, Mapping):
         entries = [f"{name}={address}" for name, address in given.items()]
@@ -69,14 +70,19 @@ def parse_hosts(given: object) -> dict[str, ipaddress.IPv4Address]:
         entries = [str(entry) for entry in given]
     else:
         entries = str(given).split(",")
-    hosts: dict[str, ipaddress.IPv4Address] = {}
     for entry in entries:
         name, separator, text = (part.strip() for part in entry.partition("="))
         if not entry.strip():
             # The command line `-e "new_inventory_hosts=a=..., b=..."` ends the value at the space.
-            raise InvalidTopology(f"The list of hosts has an empty entry. Write the list without spaces: {SYNTAX}")
+            raise InvalidTopology(f"The list of hosts has an empty entry. Write the list without spaces: {syntax}")
         if not separator:
-            raise InvalidTopology(f"The host '{entry.strip()}' is not of the form name=address. Example: {SYNTAX}")
+            raise InvalidTopology(f"The host '{entry.strip()}' is not of the form name=address. Example: {syntax}")
+        yield name, text
+
+
+def parse_hosts(given: object) -> dict[str, ipaddress.IPv4Address]:
+    hosts: dict[str, ipaddress.IPv4Address] = {}
+    for name, text in pairs(given, SYNTAX):
         if not HOST_NAME.fullmatch(name) or name in ("localhost", "all", "ungrouped", *GROUP_NOTES):
             raise InvalidTopology(
                 f"'{name}' can't be a host name. Use lower-case letters, digits, hyphens and dots, starting with a "
@@ -158,14 +164,19 @@ def _key(name: str) -> str:
     return f'"{name}"' if name in ("yes", "no", "on", "off", "true", "false", "null") else name
 
 
-def hosts_file(topology: Topology) -> str:
+def _host_line(name: str, address: ipaddress.IPv4Address, variables: Mapping[str, object]) -> str:
+    others = "".join(f", {key}: {json.dumps(value)}" for key, value in variables.items())
+    return f"    {_key(name)}: {{platform_address: {address}{others}}}"
+
+
+def hosts_file(topology: Topology, variables: Mapping[str, Mapping[str, object]]) -> str:
     lines = [
         "---",
         "# To scale out, add a host here and to its groups, then run sutazai.platform.scale.",
         "# Set platform_failure_domain (rack, hypervisor, zone) on hosts that can fail together.",
         "all:",
         "  hosts:",
-        *(f"    {_key(name)}: {{platform_address: {address}}}" for name, address in topology.addresses.items()),
+        *(_host_line(name, address, variables[name]) for name, address in topology.addresses.items()),
         "  children:",
     ]
     for group, members in topology.groups.items():

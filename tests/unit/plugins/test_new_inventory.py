@@ -142,6 +142,22 @@ def test_the_options_reach_the_inventory(tmp_path):
     assert (problems, warning.where) == ([], "variable alertmanager_watchdog")
 
 
+def test_ssh_addresses_and_a_bastion_reach_the_inventory(tmp_path):
+    ssh_hosts = "host-0=203.0.113.1,host-1=host.example:2222,host-2=admin@[2001:db8::1]"
+    write(path=str(tmp_path / "prod"), hosts=hosts(4), ssh_hosts=ssh_hosts, bastion="jump@203.0.113.1:22")
+    listed = list(yaml.safe_load((tmp_path / "prod/hosts.yml").read_text())["all"]["hosts"].values())
+    assert [host.pop("platform_address") for host in listed] == [f"10.1.2.{last}" for last in range(10, 14)]
+    assert listed == [
+        {"ansible_host": "203.0.113.1", "ansible_ssh_common_args": ""},
+        {"ansible_host": "host.example", "ansible_port": 2222, "firewall_ssh_ports": [22, 2222]},
+        {"ansible_host": "2001:db8::1", "ansible_user": "admin"},
+        {},
+    ]
+    main = yaml.safe_load((tmp_path / "prod/group_vars/all/main.yml").read_text())
+    assert main["ansible_ssh_common_args"] == "-o ProxyJump=jump@203.0.113.1:22"
+    assert examine(tmp_path / "prod")[0] == []
+
+
 def test_host_names_that_yaml_reads_as_booleans_stay_names(tmp_path):
     write(path=str(tmp_path / "prod"), hosts={"no": "10.0.0.1", "on": "10.0.0.2", "c.example.com": "10.0.0.3"})
     listed = yaml.safe_load((tmp_path / "prod/hosts.yml").read_text())["all"]
@@ -166,6 +182,15 @@ def test_host_names_that_yaml_reads_as_booleans_stay_names(tmp_path):
         ({"hosts": hosts(3), "subnet": "10.1.2.3/24"}, "not an IPv4 network"),
         ({"hosts": hosts(3), "vip": "10.1.2.10"}, "the address of host-0"),
         ({"hosts": hosts(3), "alert_webhook": "alerts.example.com"}, "not an http"),
+        ({"hosts": hosts(3), "ssh_hosts": "d=203.0.113.1"}, "unknown host 'd'"),
+        ({"hosts": hosts(3), "ssh_hosts": "203.0.113.1"}, "Example: -e new_inventory_ssh_hosts"),
+        ({"hosts": hosts(3), "ssh_hosts": "host-0=x,host-0=y"}, "host-0 twice"),
+        ({"hosts": hosts(3), "ssh_hosts": "host-0=x,host-1=X:22"}, "same SSH address"),
+        ({"hosts": hosts(3), "ssh_hosts": "host-0=10.1.2.11"}, "same SSH address"),
+        ({"hosts": hosts(3), "ssh_hosts": "host-0=x:0"}, "port from 1 to 65535"),
+        ({"hosts": hosts(3), "ssh_hosts": "host-0=203.0.113"}, "valid IP address"),
+        ({"hosts": hosts(3), "bastion": "jump -p 2222"}, "new_inventory_bastion is 'jump -p 2222'"),
+        ({"ssh_hosts": "a=203.0.113.1"}, "new_inventory_ssh_hosts needs a list of hosts"),
         ({"vip": "10.1.2.1"}, "new_inventory_vip needs a list of hosts"),
     ],
 )

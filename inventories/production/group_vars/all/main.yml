@@ -1,7 +1,7 @@
 ---
 # Variables that all roles share. CONTRIBUTING.md describes every platform_* variable.
 
-# SSH connection settings.
+# SSH connection settings. If a host has another SSH address, set its ansible_host and ansible_port in hosts.yml (docs/hosts.md).
 # Some plays run on the controller (localhost), which has no platform_address.
 ansible_host: "{{ 'localhost' if inventory_hostname == 'localhost' else platform_address }}"
 ansible_user: deploy
@@ -9,6 +9,7 @@ ansible_user: deploy
 ansible_pipelining: true
 ansible_python_interpreter: /usr/bin/python3
 # ansible_ssh_private_key_file: ~/.ssh/production
+# ansible_ssh_common_args: -o ProxyJump=admin@bastion.example.com
 
 platform_name: production
 platform_domain: production.example.com
