@@ -2,7 +2,7 @@
 # The models of tests/e2e/model_hosts.yml, from their publishers' pages, as `ollama_models`. Both are under the Apache License 2.0.
 # Speaks English: SmolLM2-135M-Instruct.
 - name: smollm2
-  url: https://huggingface.co/HuggingFaceTB/SmolLM2-135M-Instruct/resolve/77663ec67627ba28c6aff765817cb5530629a65d
+  url: https://huggingface.co/HuggingFaceTB/SmolLM2-135M-Instruct/resolve/12fd25f77366fa6b3b4b768ec3050bf629380bac
   files:
     config.json: 8eb740e8bbe4cff95ea7b4588d17a2432deb16e8075bc5828ff7ba9be94d982a
     model.safetensors: 5af571cbf074e6d21a03528d2330792e532ca608f24ac70a143f6b369968ab8c

@@ -4,7 +4,7 @@
 # SmolLM2-135M-Instruct (Apache-2.0) is a test model that runs on any CPU in 300 MB. Replace it for real workloads.
 ollama_models:
   - name: smollm2
-    url: https://huggingface.co/HuggingFaceTB/SmolLM2-135M-Instruct/resolve/77663ec67627ba28c6aff765817cb5530629a65d
+    url: https://huggingface.co/HuggingFaceTB/SmolLM2-135M-Instruct/resolve/12fd25f77366fa6b3b4b768ec3050bf629380bac
     files:
       config.json: 8eb740e8bbe4cff95ea7b4588d17a2432deb16e8075bc5828ff7ba9be94d982a
       model.safetensors: 5af571cbf074e6d21a03528d2330792e532ca608f24ac70a143f6b369968ab8c
