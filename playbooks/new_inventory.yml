@@ -43,7 +43,7 @@
                else 'Its secrets are not encrypted, and only you can read them. To encrypt them: ansible-vault encrypt '
                     ~ (__new_inventory.path ~ '/group_vars/all/vault.yml') | quote }}
           - >-
-            {{ 'It has no monitoring, because alerts need a receiver. To add it, see group_vars/monitoring.yml and the end of hosts.yml.'
+            {{ 'It has no monitoring. To add it, see the end of hosts.yml.'
                if __complete and 'monitoring' not in __new_inventory.groups else '' }}
           - >-
             {{ '' if __complete else 'Put your hosts into hosts.yml, request_path.yml and observability.yml, your domain and network into '

@@ -77,15 +77,6 @@
 
     - name: Print how to connect
       sutazai.platform.display_text:
-        lines:
-          - "Question:        {{ __task.prompt }}"
-          - "Response:        {{ __response.output | trim | truncate(200) }} (backend: {{ __response.backend }})"
-          - "Address:         {{ __urls | join(', ') }}"
-          - "API key:         {{ __key_file or ('gateway_api_key in the inventory; export it as API_KEY' if __key else 'none') }}"
-          - "CA certificate:  {{ 'that of your own certificate' if __own_certificate else __ca_file }}"
-          - ""
-          - "curl{{ __trust }}{{ __authorization if __key else '' }} -d {{ __task | to_json | quote }} {{ __urls[0] }}/v1/tasks"
+        lines: "{{ lookup('ansible.builtin.template', 'parts/connect.txt.j2').splitlines() }}"
       vars:
         __response: "{{ __smoke_test.results[0].json }}"
-        __trust: "{{ '' if __own_certificate else ' --cacert ' ~ __ca_file | quote }}"
-        __authorization: ' -H "Authorization: Bearer {{ "$(cat " ~ __key_file | quote ~ ")" if __key_file else "$API_KEY" }}"'

@@ -47,7 +47,7 @@ options:
       load balancers' own addresses.
     type: str
   alert_webhook:
-    description: A URL that receives alerts. With it, the inventory includes Prometheus and Alertmanager.
+    description: A URL that receives alerts. Without it, alerts appear only on the status page, and a single host gets no monitoring.
     type: str
 attributes:
   check_mode:

@@ -30,3 +30,38 @@ def test_the_message_names_the_hosts(tmp_path: Path, separator: str, message: st
     output = " ".join(done.stdout.split())
     assert message in output
     assert ("trial" in output) == (separator == " ")
+
+
+def test_the_closing_message_of_site_leads_through_the_bastion(tmp_path: Path) -> None:
+    options = {
+        "new_inventory": str(tmp_path / "prod"),
+        "new_inventory_hosts": ",".join(HOSTS),
+        "new_inventory_ssh_hosts": "b=host.example:2222",
+        "new_inventory_bastion": "jump@bastion.example",
+        "new_inventory_user": "admin",
+    }
+    arguments = [f"--extra-vars={name}={value}" for name, value in options.items()]
+    done = run_ansible(
+        "ansible-playbook", "--inventory=localhost,", *arguments, str(ROOT / "playbooks/new_inventory.yml")
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+    # The last task connects to no host.
+    done = run_ansible(
+        "ansible-playbook",
+        f"--inventory={tmp_path / 'prod'}",
+        "--connection=local",
+        "--start-at-task=Print how to connect",
+        '--extra-vars={"__smoke_test": {"results": [{"json": {"output": "It is\\nParis.", "backend": "http"}}]}}',
+        "--extra-vars=platform_state_directory=/state",
+        str(ROOT / "playbooks/smoke_test.yml"),
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert set(done.stdout.splitlines()) >= {
+        "Response:        It is Paris. (backend: http)",
+        'curl --cacert /state/pki/ca.crt -H "Authorization: Bearer $(cat /state/api-key)" -d \'{"tenant_id": 1, '
+        '"agent_id": "smoke-test", "prompt": "What is the capital of France?"}\' https://192.0.2.1/v1/tasks',
+        "  ssh -N -L 8443:192.0.2.1:443 -o ProxyJump=jump@bastion.example admin@192.0.2.1",
+        "Status page:     https://192.0.2.2:9090/user/, https://192.0.2.3:9090/user/",
+        "  ssh -N -L 9090:192.0.2.2:9090 -o ProxyJump=jump@bastion.example -p 2222 admin@host.example",
+        "Warning: no operator is notified of alerts. Set alertmanager_receivers in group_vars/monitoring.yml.",
+    }, done.stdout

@@ -1,7 +1,7 @@
 ---
 # Hosts that run Prometheus and Alertmanager (docs/alerts.md).
 
-# Alert receivers. Each takes the settings described in the Alertmanager manual.
+# Alert receivers. Each takes the settings described in the Alertmanager manual. Without a receiver, alerts appear only on the status page.
 # alertmanager_receivers:
 #   - email:
 #       to: operators@example.com

@@ -28,7 +28,7 @@ GROUP_NOTES = {
     "agents": "run the agent containers and the workers",
     "ollama": "run the models",
     "logs": "each host keeps the logs of all hosts",
-    "monitoring": "Prometheus and Alertmanager",
+    "monitoring": "Prometheus, Alertmanager and the status page",
 }
 
 
@@ -147,10 +147,11 @@ def _groups(names: list[str], monitoring: bool) -> dict[str, list[str]]:
         "ollama": compute,
         "logs": edge[-2:],
     }
-    return {**groups, "monitoring": edge[-2:]} if monitoring else groups
+    return {**groups, "monitoring": edge[-2:]} if monitoring or len(names) > 1 else groups
 
 
 def plan(hosts: object, subnet: str = "", vip: str = "", monitoring: bool = False) -> Topology:
+    """A single host gets monitoring only on request. Several hosts always get it."""
     addresses = parse_hosts(hosts)
     virtual = _address(vip, "new_inventory_vip") if vip else None
     if owners := [name for name, address in addresses.items() if address == virtual]:
@@ -183,5 +184,5 @@ def hosts_file(topology: Topology, variables: Mapping[str, Mapping[str, object]]
         lines += [f"    {group}: # {GROUP_NOTES[group]}", "      hosts:"]
         lines += [f"        {_key(name)}:" for name in members]
     if "monitoring" not in topology.groups:
-        lines.append("    # monitoring: two hosts; needs alertmanager_receivers in group_vars/monitoring.yml")
+        lines.append("    # monitoring: add this group for alerts and the status page")
     return "\n".join(lines) + "\n"

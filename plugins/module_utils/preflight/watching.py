@@ -33,9 +33,24 @@ def nothing_to_show(inventory: Inventory) -> list[Problem]:
     ]
 
 
+def no_receiver(inventory: Inventory) -> list[Problem]:
+    hosts = [host for host in inventory.members("monitoring") if not host.get("alertmanager_receivers")]
+    if not hosts:
+        return []
+    alerts = "alerts that match no entry of alertmanager_routes" if hosts[0].get("alertmanager_routes") else "alerts"
+    return [
+        Problem(
+            f"alertmanager_receivers is empty. No operator is notified of {alerts}; only the status page shows them.",
+            hosts[0].where("alertmanager_receivers"),
+            "Add a receiver in group_vars/monitoring.yml (docs/monitoring.md).",
+            warning=True,
+        )
+    ]
+
+
 def no_dead_mans_switch(inventory: Inventory) -> list[Problem]:
     hosts = [host for host in inventory.members("monitoring") if not host.get("alertmanager_watchdog")]
-    if not hosts or inventory.trial:
+    if not hosts or inventory.trial or no_receiver(inventory):
         return []
     return [
         Problem(
@@ -116,4 +131,4 @@ def several_grafanas(inventory: Inventory) -> list[Problem]:
     ]
 
 
-RULES = (watched_by_one, nothing_to_show, no_dead_mans_switch, probe_key, probe_name, several_grafanas)
+RULES = (watched_by_one, nothing_to_show, no_receiver, no_dead_mans_switch, probe_key, probe_name, several_grafanas)

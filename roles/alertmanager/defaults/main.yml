@@ -3,6 +3,7 @@ alertmanager_members: "{{ groups['monitoring'] | default([]) }}"
 alertmanager_address: "{{ platform_address }}"
 alertmanager_port: 9093
 alertmanager_cluster_port: 9094
+alertmanager_receivers: []
 alertmanager_watchdog: {}
 alertmanager_routes: []
 alertmanager_external_url: "{{ __alertmanager_prometheus_url }}/user"

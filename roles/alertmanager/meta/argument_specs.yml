@@ -29,9 +29,10 @@ argument_specs:
         description: >-
           Default notification receivers. Each entry has exactly one key, the name of an Alertmanager integration such as C(email), C(webhook),
           C(slack), C(pagerduty) or C(telegram). The value is that integration's configuration, as described in the Alertmanager manual.
+          Without a receiver, alerts appear only on the status page, and preflight prints a warning.
         type: list
         elements: dict
-        required: true
+        default: []
         no_log: true
       alertmanager_watchdog:
         description: >-

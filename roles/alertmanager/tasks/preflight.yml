@@ -9,8 +9,6 @@
       otherwise: >-
         alertmanager_members must include {{ inventory_hostname }}, but is {{ alertmanager_members | join(', ') or 'empty' }}. Add the host to the group
         monitoring.
-    - holds: "{{ alertmanager_receivers | length > 0 }}"
-      otherwise: alertmanager_receivers must not be empty. Add at least one receiver. Without a receiver, no alert notifications are sent.
     - holds: >-
         {{ alertmanager_receivers | reject('mapping') | length == 0 and alertmanager_receivers | select('mapping') | map('length') | reject('equalto', 1)
         | length == 0 }}

@@ -90,8 +90,8 @@ def test_the_clusters_need_nothing_more(inventory):
 
 def test_the_large_example_needs_only_a_receiver_for_alerts(inventory):
     problems, warnings = examine(inventory)
-    assert {problem.where for problem in problems} == {"variable alertmanager_receivers"}
-    assert {warning.where for warning in warnings} == {"variable alertmanager_watchdog"}
+    assert problems == []
+    assert {warning.where for warning in warnings} == {"variable alertmanager_receivers"}
 
 
 def test_with_that_it_is_sound(inventory):
@@ -116,15 +116,17 @@ def hosts(count: int) -> str:
 
 
 @pytest.mark.parametrize("count", [3, 4, 5, 6, 9])
-def test_a_list_of_hosts_gives_an_inventory_without_problems_or_warnings(tmp_path, count):
-    write(path=str(tmp_path / "prod"), hosts=hosts(count))
-    assert examine(tmp_path / "prod") == ([], [])
+def test_a_list_of_hosts_gets_monitoring_and_a_warning_about_the_receiver(tmp_path, count):
+    assert len(write(path=str(tmp_path / "prod"), hosts=hosts(count))["groups"]["monitoring"]) == 2
+    problems, (warning,) = examine(tmp_path / "prod")
+    assert problems == []
+    assert "No operator is notified of alerts;" in warning.what
     mode = yaml.safe_load((tmp_path / "prod/group_vars/redis.yml").read_text())["redis_mode"]
     assert mode == ("cluster" if count >= 6 else "sentinel")
 
 
 def test_one_host_gets_a_single_warning(tmp_path):
-    write(path=str(tmp_path / "trial"), hosts=hosts(1))
+    assert "monitoring" not in write(path=str(tmp_path / "trial"), hosts=hosts(1))["groups"]
     problems, (warning,) = examine(tmp_path / "trial")
     assert problems == []
     assert "not highly available" in warning.what

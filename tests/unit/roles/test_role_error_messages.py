@@ -48,7 +48,6 @@ VALID: dict[str, dict[str, object]] = {
 INVALID: dict[str, list[tuple[str, object, str]]] = {
     "alertmanager": [
         ("members", ["b"], "must include a, but is b"),
-        ("receivers", [], "must not be empty"),
         ("receivers", [UNINDENTED], "exactly one key"),
         ("receivers", ["email"], "exactly one key"),
         ("watchdog", UNINDENTED, "exactly one key"),

@@ -1126,11 +1126,11 @@ def test_a_shipped_inventory_lacks_nothing_but_its_secrets(name):
     assert [warning.what.split(". ")[0] for warning in warnings] == (
         ["The database backups are stored on one host (staging-backup-1)"]
         if name == "staging"
-        else ["alertmanager_watchdog is empty"]
+        else ["alertmanager_receivers is empty"]
     )
     examples = {problem.what.split(" ")[2] for problem in problems if problem.what.endswith("is an example value.")}
     example = yaml.safe_load((ROOT / "inventories" / name / "group_vars/all/vault.example.yml").read_text())
     assert {secret for secret in examples if "[" not in secret} == set(example)
     assert {*SECRET_NAMES, "platform_consul_management_token", "consul_gossip_key"} <= examples
     others = {problem.where for problem in problems if not problem.what.endswith("is an example value.")}
-    assert others == ({"variable alertmanager_receivers"} if name == "production" else set())
+    assert others == set()
