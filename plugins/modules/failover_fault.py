@@ -24,7 +24,9 @@ options:
   fault:
     description:
       - V(kill_process) sends SIGKILL to every process of O(unit), and waits until systemd has restarted the unit.
+        If the main process had a watchdog device open, the module disarms the device, so that the host is not reset.
       - V(pause_process) sends SIGSTOP to every process of O(unit), and SIGCONT at the end.
+        The module rejects this fault if the main process has a watchdog device open, because the host would be reset.
       - >-
         V(use_up_memory) limits O(unit) to its current memory usage, then allocates memory in its cgroup until the OOM
         killer kills a process. systemd restarts the unit, and the limit stays until the fault is reverted.
@@ -141,6 +143,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.sutazai.platform.plugins.module_utils.common.commands import ask
+from ansible_collections.sutazai.platform.plugins.module_utils.failover import watchdog
 from ansible_collections.sutazai.platform.plugins.module_utils.failover.faults import (
     FAULTS,
     GUARD_UNIT,
@@ -214,6 +217,12 @@ class Host:
             self.module.fail_json(
                 msg=f"Cannot inject {fault}: {unit} is not running on this host. Start the unit first."
             )
+        if fault == "pause_process" and (device := watchdog.held_by(self.shown(unit, "MainPID"))):
+            self.module.fail_json(
+                msg=f"Cannot inject pause_process: {unit} holds the watchdog {device}, which would reset this host "
+                "with all its services. Use the fault stop_host to test the loss of the host, or set failover_host "
+                "to a replica."
+            )
         if fault in NETWORK_FAULTS and not shutil.which("nft", path=f"{os.environ.get('PATH', '')}:/usr/sbin:/sbin"):
             self.module.fail_json(msg="nft was not found on this host. Install the package nftables.")
         if fault not in POWER_FAULTS and self.state_of(f"{GUARD_UNIT}.timer") == "active":
@@ -270,11 +279,14 @@ class Host:
             time.sleep(0.2)
 
     def inject(self, planned: Plan, unit: str, hold_seconds: float, memory: Memory | None) -> tuple[float, float]:
+        device = "" if planned.held else watchdog.held_by(self.shown(unit, "MainPID"))
         try:
             self.run(planned.inject, planned.stdin, failure="The fault could not be injected")
             if memory:
                 self.use_up_memory(unit, memory)
             injected = time.time()
+            if device:
+                watchdog.disarm(device)
             if planned.held:
                 time.sleep(hold_seconds)
         finally:

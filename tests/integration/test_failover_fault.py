@@ -20,6 +20,7 @@ echo "$(basename "$0") $*" >> {log}
 case "$*" in
   "show --property=ActiveState --value sutazai-failover-undo.timer") cat {home}/timer 2>/dev/null || echo inactive ;;
   "show --property=Memory"*|"show --property=ControlGroup "*) sed -n "s/^${{2#--property=}} //p" {home}/shown ;;
+  "show --property=MainPID "*) cat {home}/pid 2>/dev/null || echo 0 ;;
   "show "*) cat {home}/state ;;
   "-f -") cat > {home}/rules ;;
 esac
@@ -73,6 +74,18 @@ def test_the_guard_is_armed_before_and_disarmed_after(host):
         DISARM,
     ]
     assert answer["changed"] and began < answer["injected_at"] and answer["undone_at"] - answer["injected_at"] >= 0.5
+
+
+def test_process_faults_do_not_trigger_a_watchdog(host):
+    device = host.home / "dev/watchdog"
+    device.parent.mkdir()
+    (host.home / "pid").write_text(str(os.getpid()))
+    with device.open("w"):
+        result = host.run(fault="pause_process", unit="patroni")
+        assert result["failed"] and "would reset this host" in result["msg"]
+        assert host.told == [] and device.read_text() == ""
+        assert host.run(fault="kill_process", unit="patroni")["changed"]
+    assert device.read_text() == "V"
 
 
 def test_a_network_fault_is_a_table_that_goes_again(host):
