@@ -4,6 +4,10 @@ __docker_configuration: /etc/docker/daemon.json
 __docker_restart_paths:
   - "{{ __docker_drop_in }}"
   - "{{ __docker_configuration }}"
+  - /var/lib/dpkg/info/apparmor.list # the daemon detects AppArmor only when it starts
+# Exists if the kernel enables AppArmor. Without the package, Docker runs containers unconfined. An offline bundle always gets the package.
+__docker_apparmor: /sys/kernel/security/apparmor
+__docker_apparmor_packages: "{{ ['apparmor'] if __docker_written is not defined or __docker_apparmor in __docker_written.found_paths else [] }}"
 __docker_container_name: !unsafe "{{.Name}}"
 __docker_log_rotation:
   max-size: "{{ docker_log_max_size }}"
