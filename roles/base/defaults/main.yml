@@ -14,7 +14,9 @@ base_sysctl:
 base_open_files_limit: 65536
 base_journal_max_bytes: 536870912
 base_journal_retention_days: 30
-base_time_service: chrony
+base_time_service: auto
+base_time_servers: []
+base_time_sync_timeout_seconds: 120
 base_never_restart_units: [consul, docker, haproxy, keepalived, patroni, pgbouncer, postgresql, rabbitmq-server, redis]
 base_never_upgrade_packages: ["docker\\.io", erlang, haproxy, keepalived, patroni, pgbouncer, postgresql, rabbitmq-server, redis]
 base_no_proxy_units: [consul, fabio, grafana-server, jaeger, keepalived, otel-collector, patroni, pgbouncer, prometheus, victoriametrics]

@@ -56,9 +56,22 @@ argument_specs:
         type: int
         default: 30
       base_time_service:
-        description: Name of the NTP service and of its package. Leave empty if the time is synchronised by other means. Skipped in a container.
+        description: >-
+          Name of the NTP service and of its package. V(auto) keeps a running chrony, systemd-timesyncd, ntpsec, openntpd or ntpd-rs, and otherwise
+          installs chrony. Leave empty if the time is synchronised by other means. Skipped in a container.
         type: str
-        default: chrony
+        default: auto
+      base_time_servers:
+        description: >-
+          Host names or IP addresses of NTP servers. chrony prefers them to its other sources, and systemd-timesyncd uses them instead of its
+          configured servers. If empty, the service keeps the host's own settings.
+        type: list
+        elements: str
+        default: []
+      base_time_sync_timeout_seconds:
+        description: Time to wait for a synchronised clock before the role fails, in seconds. V(0) skips the check.
+        type: int
+        default: 120
       base_never_restart_units:
         description: Regular expressions for units that needrestart must not restart. Use a rolling restart to load updated libraries into these services.
         type: list

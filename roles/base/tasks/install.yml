@@ -1,9 +1,9 @@
 ---
 # Before the first package: the apt settings say where packages come from and what may not upgrade by itself.
-- name: Write the apt, journald, limits and needrestart settings
+- name: Write the apt, journald, limits, time and needrestart settings
   sutazai.platform.files:
     look_for: ["{{ __base_bundle_in_use }}"]
-    files: "{{ __files + __base_drop_ins }}"
+    files: "{{ __files + __base_drop_ins + __base_time_files }}"
   vars:
     __files:
       - {path: /etc/sutazai, state: directory, mode: "0755"}
@@ -33,5 +33,5 @@
 
 - name: Install the base packages
   sutazai.platform.packages:
-    name: "{{ base_packages + ([] if __base_in_container else ([base_time_service] if base_time_service else [])) }}"
+    name: "{{ base_packages + ([__base_time_service, 'dbus'] if __base_time_service else []) }}" # timedatectl needs D-Bus
     cache_valid_seconds: "{{ base_package_index_valid_seconds }}"

@@ -37,3 +37,20 @@ __base_aliases: >-
      if __base_system_name.startswith(inventory_hostname_short ~ '.')
         and __base_system_name != (inventory_hostname if '.' in inventory_hostname else inventory_hostname ~ '.' ~ base_domain)
      else {} }}
+
+# These packages conflict with each other. Each has a unit of the same name.
+__base_time_services: [chrony, systemd-timesyncd, ntpsec, openntpd, ntpd-rs]
+# An offline bundle is built without the hosts' states, and gets chrony.
+__base_running_time_services: >-
+  {{ __base_time_services | zip(__base_time_states.stdout_lines | default([])) | selectattr(1, 'in', ['active', 'activating']) | map('first') | list }}
+__base_time_service: >-
+  {{ '' if __base_in_container else (__base_running_time_services + ['chrony']) | first if base_time_service == 'auto' else base_time_service }}
+__base_time_server_files:
+  chrony: /etc/chrony/sources.d/sutazai.sources
+  systemd-timesyncd: /etc/systemd/timesyncd.conf.d/sutazai.conf
+__base_time_server_file: "{{ __base_time_server_files[__base_time_service] | default('') }}"
+__base_time_files: >-
+  {{ [{'path': __base_time_server_file | dirname, 'state': 'directory', 'mode': '0755'},
+      {'path': __base_time_server_file, 'content': lookup('sutazai.platform.template', 'time-servers.j2')}]
+     if base_time_servers and __base_time_server_file
+     else [{'path': __base_time_server_files['chrony'], 'state': 'absent'}, {'path': __base_time_server_files['systemd-timesyncd'], 'state': 'absent'}] }}
