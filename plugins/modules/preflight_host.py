@@ -67,6 +67,7 @@ state:
     release: {description: Distribution and release., type: dict}
     memory_mb: {description: "Memory of the host in MB, or the memory limit of a container.", type: int}
     architecture: {description: "The machine type, such as V(x86_64).", type: str}
+    addresses: {description: The IPv4 addresses of the host's network interfaces., type: list, elements: str}
     cpus: {description: Number of CPUs., type: int}
     disk_free_mb: {description: "Free disk space at O(disk_path), in MB.", type: int}
     artifact_disk_free_mb: {description: "Free space in C(/opt/sutazai), or null if that is on the same file system as O(disk_path).", type: int}
@@ -114,6 +115,7 @@ def main() -> None:
         "release": host_state.release(),
         "memory_mb": host_state.memory_mb(),
         "architecture": os.uname().machine,
+        "addresses": host_state.addresses(),
         "cpus": host_state.cpus(),
         "disk_free_mb": host_state.disk_free_mb(module.params["disk_path"]),
         "artifact_disk_free_mb": host_state.separate_disk_free_mb("/opt/sutazai", module.params["disk_path"]),

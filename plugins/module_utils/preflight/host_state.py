@@ -73,6 +73,12 @@ def installed(root: str = "/") -> list[str]:
     return [role for role, path in programs.items() if os.path.exists(os.path.join(root, path))]
 
 
+def addresses(root: str = "/") -> list[str]:
+    """The host's own IPv4 addresses, from the kernel's routing table. A new host may not have the program `ip` yet."""
+    table = text(os.path.join(root, "proc/net/fib_trie"))
+    return sorted(set(re.findall(r"\|-- ([\d.]+)\n(?: +/.*\n)*? +/32 host LOCAL", table)))
+
+
 def listeners(ports: list[int], root: str = "/") -> dict[str, str]:
     """Which of the ports something listens on, and what: port -> command line, `unknown` where it can't be seen."""
     inodes: dict[str, int] = {}

@@ -9,6 +9,7 @@ from ..packages.upgrade_paths import consul_step, rabbitmq_step
 from .capacity import agents, cpus, memory
 from .clock import certain_difference, reference
 from .disk import disk, shared_disks
+from .model import is_address
 from .plan import POSTGRESQL_OF_DEBIAN
 from .variables import MIRRORING_REMEDY, RABBITMQ_OF_DEBIAN
 
@@ -49,6 +50,23 @@ def architecture(name: str, plan: Plan, state: State) -> list[Problem]:
             "collection builds only for x86_64.",
             f"host {name}, groups {name_list(plan['groups'])}",
             "Use an x86_64 host, or supply your own builds (runtime_artifact_file with runtime_artifact_sha256, and agent_image).",
+        )
+    ]
+
+
+def own_address(name: str, plan: Plan, state: State) -> list[Problem]:
+    """Services listen on platform_address, so a public address behind NAT does not work."""
+    wanted, found = plan.get("address", ""), state.get("addresses")
+    if not found or not is_address(wanted) or wanted in found or wanted.startswith("127."):
+        return []
+    usable = [address for address in found if not address.startswith("127.")]
+    return [
+        Problem(
+            f"platform_address is {wanted}, which is not on any network interface of {name}. The host has "
+            f"{name_list(usable or found)}.",
+            f"host {name}, variable platform_address",
+            "Set platform_address to the interface address at which the other hosts reach this host. If Ansible "
+            f"must connect to {wanted}, such as a public address behind NAT, set ansible_host to that address.",
         )
     ]
 
@@ -271,6 +289,7 @@ def certificates(name: str, plan: Plan, state: State) -> list[Problem]:
 HOST_RULES = (
     release,
     architecture,
+    own_address,
     memory,
     cpus,
     disk,

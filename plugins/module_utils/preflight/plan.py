@@ -144,6 +144,7 @@ def plan(inventory: Inventory, host: Host) -> dict[str, Any]:
         }
     required = host.get("preflight_memory_required_mb")
     return {
+        "address": host.address,
         "look": look,
         "expect": expect,
         "ports": ports_of(inventory, host),

@@ -193,3 +193,18 @@ def test_a_certificate_says_how_its_file_is_wrong(tmp_path):
     assert "own.der contains no certificate in PEM format" in host_state.certificate(str(der), key)
     locked.write_text("-----BEGIN ENCRYPTED PRIVATE KEY-----\nMIIB\n-----END ENCRYPTED PRIVATE KEY-----\n")
     assert "locked.key is encrypted" in host_state.certificate(own, str(locked))
+
+
+def test_only_local_routes_are_addresses_of_the_host(tmp_path):
+    routes = {
+        "10.0.0.0": ["/24 link UNICAST"],
+        "10.0.0.1": ["/32 link UNICAST"],
+        "10.0.0.5": ["/32 host LOCAL"],
+        "10.0.0.6": ["/32 link UNICAST", "/32 host LOCAL"],
+        "10.0.0.255": ["/32 link BROADCAST"],
+    }
+    table = "".join(f"  |-- {key}\n" + "".join(f"     {line}\n" for line in lines) for key, lines in routes.items())
+    (tmp_path / "proc/net").mkdir(parents=True)
+    (tmp_path / "proc/net/fib_trie").write_text(f"Main:\n{table}Local:\n{table}")
+    assert host_state.addresses(str(tmp_path)) == ["10.0.0.5", "10.0.0.6"]
+    assert "127.0.0.1" in host_state.addresses()

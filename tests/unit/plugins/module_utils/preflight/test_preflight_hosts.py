@@ -41,6 +41,7 @@ def plan(name: str, component: str) -> dict:
         component
     ]
     return {
+        "address": MEMBERS.get(name, ""),
         "look": LOOK,
         "expect": expect,
         "ports": [{"port": port, "role": component, "owners": [owner]}],
@@ -54,6 +55,7 @@ def plan(name: str, component: str) -> dict:
 def state(component: str) -> dict:
     found = {
         "release": {"distribution": "debian", "release": "13", "name": "Debian GNU/Linux 13 (trixie)"},
+        "addresses": list(MEMBERS.values()),
         "memory_mb": 4096,
         "disk_free_mb": 50000,
         "listeners": {},
@@ -101,6 +103,13 @@ CASES = [
         ("state", "memory_mb"),
         512,
         ("redis-1 has 512 MB of memory; its roles need 640 MB (base 128, redis 512)", "preflight_memory_needs_mb"),
+    ),
+    (
+        "a platform_address behind NAT",
+        "db-1",
+        ("state", "addresses"),
+        ["127.0.0.1", "172.31.0.5"],
+        ("10.20.0.41, which is not on any network interface of db-1. The host has 172.31.0.5.", "set ansible_host"),
     ),
     (
         "a full disk",
