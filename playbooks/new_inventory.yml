@@ -22,6 +22,7 @@
         user: "{{ new_inventory_user | default('') }}"
         subnet: "{{ new_inventory_subnet | default('') }}"
         vip: "{{ new_inventory_vip | default('') }}"
+        gateway: "{{ new_inventory_gateway | default('') }}"
         alert_webhook: "{{ new_inventory_alert_webhook | default('') }}"
       register: __new_inventory
 

@@ -17,7 +17,7 @@ COLLECTION = os.path.dirname(os.path.dirname(os.path.dirname(os.path.realpath(__
 EXAMPLE = os.path.join(COLLECTION, "examples", "inventory")
 SHARED_HOSTS = os.path.join(COLLECTION, "examples", "shared_hosts.yml")
 SECRETS = os.path.join("group_vars", "all", "vault.example.yml")
-TEXT_OPTIONS = ("user", "bastion", "subnet", "vip", "alert_webhook")
+TEXT_OPTIONS = ("user", "bastion", "subnet", "vip", "gateway", "alert_webhook")
 
 
 class ActionModule(ActionBase):
@@ -62,7 +62,9 @@ class ActionModule(ActionBase):
         webhook = options["alert_webhook"]
         if webhook and not re.fullmatch(r"https?://[^\s{}]+", webhook):
             raise topology.InvalidTopology("new_inventory_alert_webhook is not an http:// or https:// URL.")
-        planned = topology.plan(hosts, options["subnet"], options["vip"], monitoring=bool(webhook))
+        planned = topology.plan(
+            hosts, options["subnet"], options["vip"], monitoring=bool(webhook), gateway=options["gateway"]
+        )
         with open(SHARED_HOSTS, encoding="utf-8") as handle:
             files = new_inventory.for_topology(files, handle.read(), planned, options, self._task.args.get("ssh_hosts"))
         if webhook:

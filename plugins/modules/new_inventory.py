@@ -46,6 +46,9 @@ options:
       An unused address in the network, which keepalived uses as the virtual IP address of the load balancers. Without it, clients connect to the
       load balancers' own addresses.
     type: str
+  gateway:
+    description: The API gateway, V(envoy) or V(kong). Defaults to Envoy. Kong runs on two hosts, and its default package needs Debian 12 on x86_64.
+    type: str
   alert_webhook:
     description: A URL that receives alerts. Without it, alerts appear only on the status page, and a single host gets no monitoring.
     type: str

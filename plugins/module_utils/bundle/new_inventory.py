@@ -57,7 +57,7 @@ def with_values(text: str, values: Mapping[str, object]) -> str:
         line = re.search(rf"^(?:# )?{name}: (?P<value>.*?)(?P<comment> # .*)?$", text, re.MULTILINE)
         if line is None:
             raise KeyError(f"The example inventory does not mention {name}.")
-        written = value if isinstance(value, str) and re.fullmatch(r"[a-z]{6,}|[\w-]+[.][\w./-]+", value) else None
+        written = value if isinstance(value, str) and re.fullmatch(r"[a-z_]{6,}|[\w-]+[.][\w./-]+", value) else None
         setting = f"# {name}: {line['value']}" if value is None else f"{name}: {written or json.dumps(value)}"
         text = text[: line.start()] + setting + (line["comment"] or "") + text[line.end() :]
     return text
@@ -82,6 +82,7 @@ def for_topology(
     if not topology.vip:
         files[MAIN] = files[MAIN].replace("10.20.0.60", "<an unused address>")
     for path, values in (
+        ("group_vars/gateways.yml", {"gateway_engine": topology.gateway_engine}),
         ("group_vars/redis.yml", {"redis_mode": topology.redis_mode}),
         ("group_vars/postgresql.yml", {"patroni_rto_preset": "fast"}),
         ("group_vars/all/consul.yml", {"consul_raft_multiplier": 3}),

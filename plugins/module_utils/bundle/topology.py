@@ -11,6 +11,7 @@ from dataclasses import dataclass
 #: Consul and RabbitMQ identify a host by the first label of its name.
 HOST_NAME = re.compile(r"[a-z]([a-z0-9-]{0,61}[a-z0-9])?(\.[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)*")
 SYNTAX = "-e new_inventory_hosts=a=10.0.0.1,b=10.0.0.2,c=10.0.0.3"
+GATEWAY_ENGINES = {"envoy": "envoy_gateway", "envoy_gateway": "envoy_gateway", "kong": "kong"}
 QUORUM_SIZE = 3
 REDIS_CLUSTER_SIZE = 6
 #: The comment beside each group in hosts.yml.
@@ -42,6 +43,7 @@ class Topology:
     subnet: ipaddress.IPv4Network
     vip: ipaddress.IPv4Address | None
     groups: dict[str, list[str]]
+    gateway_engine: str
 
     @property
     def highly_available(self) -> bool:
@@ -127,7 +129,7 @@ def _subnet(given: str, addresses: list[ipaddress.IPv4Address]) -> ipaddress.IPv
     return subnet
 
 
-def _groups(names: list[str], monitoring: bool) -> dict[str, list[str]]:
+def _groups(names: list[str], monitoring: bool, gateway_engine: str) -> dict[str, list[str]]:
     """The first three hosts hold the quorums. With five hosts or more, the next two take the edge off them."""
     quorum = names[:QUORUM_SIZE]
     edge = names[QUORUM_SIZE : QUORUM_SIZE + 2] if len(names) >= QUORUM_SIZE + 2 else quorum
@@ -140,7 +142,7 @@ def _groups(names: list[str], monitoring: bool) -> dict[str, list[str]]:
         "swarm_managers": quorum,
         "backup": edge[-2:],
         "load_balancers": edge,
-        "gateways": edge,
+        "gateways": edge[:2] if gateway_engine == "kong" else edge,
         "fabio": edge,
         "registry": edge[:2],
         "agents": compute,
@@ -150,14 +152,17 @@ def _groups(names: list[str], monitoring: bool) -> dict[str, list[str]]:
     return {**groups, "monitoring": edge[-2:]} if monitoring or len(names) > 1 else groups
 
 
-def plan(hosts: object, subnet: str = "", vip: str = "", monitoring: bool = False) -> Topology:
+def plan(hosts: object, subnet: str = "", vip: str = "", monitoring: bool = False, gateway: str = "") -> Topology:
     """A single host gets monitoring only on request. Several hosts always get it."""
     addresses = parse_hosts(hosts)
     virtual = _address(vip, "new_inventory_vip") if vip else None
     if owners := [name for name, address in addresses.items() if address == virtual]:
         raise InvalidTopology(f"new_inventory_vip is {virtual}, the address of {owners[0]}. Use an unused address.")
     network = _subnet(subnet, [*addresses.values(), *([virtual] if virtual else [])])
-    return Topology(addresses, network, virtual, _groups(list(addresses), monitoring))
+    engine = GATEWAY_ENGINES.get(gateway or "envoy")
+    if engine is None:
+        raise InvalidTopology(f"new_inventory_gateway is '{gateway}'. Use envoy or kong.")
+    return Topology(addresses, network, virtual, _groups(list(addresses), monitoring, engine), engine)
 
 
 def _key(name: str) -> str:

@@ -11,21 +11,21 @@ argument_specs:
       kong_version:
         description: Kong version in the package. Must be a 3.9 release.
         type: str
-        default: 3.9.1
+        default: 3.9.3
       kong_package_url:
         description: >-
-          URL of the Kong C(.deb) package for this Debian release. There is no default, because Kong publishes packages only through its own
-          repository. If O(kong_package_file) is on a mirror or in a bundle, you can set any URL that ends with the file name.
+          URL of the Kong C(.deb) package for this Debian release. The default fits only Debian 12 on x86_64; other hosts need your own
+          package. If O(kong_package_file) is on a mirror or in a bundle, you can set any URL that ends with the file name.
         type: str
-        required: true
+        default: "{{ __kong_repository }}/kong_{{ kong_version }}/kong_{{ kong_version }}_amd64.deb"
       kong_package_file:
         description: File name of the package on a mirror or in a bundle.
         type: str
         default: "{{ kong_package_url | basename }}"
       kong_package_sha256:
-        description: SHA-256 checksum of the package.
+        description: SHA-256 checksum of the package. The role knows only the checksum of the default package.
         type: str
-        required: true
+        default: "{{ __kong_checksums[kong_package_file] | default('') }}"
       kong_routes:
         description: Routing table with upstreams, services and routes. See C(docs/gateway.md).
         type: dict

@@ -1,12 +1,11 @@
 ---
 # Apply the roles base and pki first. Set platform_address for each host in the inventory.
+# The default package needs Debian 12 on x86_64. On other hosts, set kong_package_url and kong_package_sha256.
 - name: Run Kong as the gateway to two web servers
   hosts: gateways
   become: true
   serial: 1 # update one gateway at a time
   vars:
-    kong_package_url: https://artifacts.example.com/kong_3.9.1_amd64.deb
-    kong_package_sha256: "…" # 64 hexadecimal digits
     gateway_routes: # see docs/gateway.md for all keys
       upstreams:
         - name: web

@@ -1,4 +1,13 @@
 ---
+# The URL and the checksum are those of Dockerfile.deb in the repository Kong/docker-kong.
+__kong_repository: https://packages.konghq.com/public/gateway-39/deb/debian/pool/bookworm/main/k/ko
+__kong_checksums:
+  kong_3.9.3_amd64.deb: 3b6c05db3ee5ed95e497b93c30293e3c870878fcc23820868e28cc2e15ced1bd
+__kong_uses_default_package: >-
+  {{ kong_package_url.startswith(__kong_repository) and kong_package_file in __kong_checksums
+     and hostvars[inventory_hostname].kong_package_url is not defined and hostvars[inventory_hostname].kong_package_file is not defined }}
+__kong_system: "Debian {{ ansible_facts['distribution_major_version'] | default('unknown') }} on {{ ansible_facts['architecture'] | default('unknown') }}"
+
 __kong_user: kong
 __kong_configuration: /etc/kong
 __kong_prefix: /usr/local/kong

@@ -13,8 +13,11 @@ from ansible.errors import AnsibleActionFail
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.sutazai.platform.plugins.action.new_inventory import ActionModule
 from ansible_collections.sutazai.platform.plugins.module_utils.bundle import new_inventory
+from ansible_collections.sutazai.platform.plugins.module_utils.preflight import capacity, kong, plan
+from ansible_collections.sutazai.platform.plugins.module_utils.preflight.hosts import HOST_RULES
+from ansible_collections.sutazai.platform.plugins.module_utils.preflight.inventory import check
 
-from tests.unit.plugins.module_utils.preflight.test_preflight_messages import examine
+from tests.unit.plugins.module_utils.preflight.test_preflight_messages import collected, examine
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 EXAMPLE = ROOT / "examples" / "inventory"
@@ -160,6 +163,36 @@ def test_ssh_addresses_and_a_bastion_reach_the_inventory(tmp_path):
     assert examine(tmp_path / "prod")[0] == []
 
 
+@pytest.mark.parametrize(("gateway", "role", "count"), [("", "envoy_gateway", 3), ("kong", "kong", 2)])
+def test_each_gateway_fits_three_small_hosts_with_monitoring(tmp_path, gateway, role, count):
+    write(path=str(tmp_path / "prod"), hosts=hosts(3), gateway=gateway)
+    found = collected(tmp_path / "prod")
+    assert check(found)[0] == []
+    assert sum(role in host.roles for host in found.hosts.values()) == count
+    plans = {name: plan.plan(found, host) for name, host in found.hosts.items()}
+    state = {"cpus": 2, "memory_mb": 7600}  # the kernel reserves part of 8 GiB
+    assert capacity.agents(plans, dict.fromkeys(plans, state)) == []
+    for name, planned in plans.items():
+        assert capacity.memory(name, planned, state) + capacity.cpus(name, planned, state) == []
+
+
+def test_preflight_rejects_the_default_kong_package_on_other_systems(tmp_path):
+    write(path=str(tmp_path / "prod"), hosts=hosts(3), gateway="kong")
+    (tmp_path / "prod/host_vars").mkdir()
+    (tmp_path / "prod/host_vars/host-1.yml").write_text("kong_package_url: https://example.com/own.deb")
+    found = collected(tmp_path / "prod")
+    (problem,) = check(found)[0]
+    assert "kong_package_sha256 has an invalid checksum for own.deb" in problem.what
+
+    def rejected(release: str, architecture: str) -> list[str]:
+        state = {"release": {"release": release}, "architecture": architecture}
+        return [name for name, host in found.hosts.items() if kong.package(name, plan.plan(found, host), state)]
+
+    assert kong.package in HOST_RULES
+    assert rejected("12", "x86_64") == []
+    assert rejected("13", "x86_64") == rejected("12", "aarch64") == ["host-0"]
+
+
 def test_host_names_that_yaml_reads_as_booleans_stay_names(tmp_path):
     write(path=str(tmp_path / "prod"), hosts={"no": "10.0.0.1", "on": "10.0.0.2", "c.example.com": "10.0.0.3"})
     listed = yaml.safe_load((tmp_path / "prod/hosts.yml").read_text())["all"]
@@ -193,6 +226,7 @@ def test_host_names_that_yaml_reads_as_booleans_stay_names(tmp_path):
         ({"hosts": hosts(3), "ssh_hosts": "host-0=203.0.113"}, "valid IP address"),
         ({"hosts": hosts(3), "bastion": "jump -p 2222"}, "new_inventory_bastion is 'jump -p 2222'"),
         ({"ssh_hosts": "a=203.0.113.1"}, "new_inventory_ssh_hosts needs a list of hosts"),
+        ({"hosts": hosts(3), "gateway": "nginx"}, "Use envoy or kong"),
         ({"vip": "10.1.2.1"}, "new_inventory_vip needs a list of hosts"),
     ],
 )

@@ -99,6 +99,10 @@ def run(files: Files, directory: pathlib.Path):
 
 def examine(directory: pathlib.Path, facts: dict | None = None):
     """Problems and warnings, found the way the playbook finds them."""
+    return check(collected(directory, facts))
+
+
+def collected(directory: pathlib.Path, facts: dict | None = None):
     loader = DataLoader()
     manager = InventoryManager(loader=loader, sources=[str(directory)])
     variables = VariableManager(loader=loader, inventory=manager)
@@ -111,7 +115,7 @@ def examine(directory: pathlib.Path, facts: dict | None = None):
     }
     collector = Collector(Templar(loader), loader, task_vars, roles())
     collector.here = str(directory)
-    return check(collector.inventory())
+    return collector.inventory()
 
 
 @dataclass(frozen=True)
