@@ -24,10 +24,11 @@
   any_errors_fatal: false # an unreachable host would end the play before it is reported with the others
   tags: [preflight, hosts]
   tasks:
-    - name: Collect the host's resources, ports and cluster state
+    - name: Collect the host's state and check its downloads
       sutazai.platform.preflight_host:
         ports: "{{ __preflight_plan.ports | map(attribute='port') | list }}"
         directories: "{{ (__preflight_plan.retention | default({})).values() | map(attribute='directory') | list }}"
+        roles: "{{ __preflight_plan.download_roles | default([]) }}"
         virtual_address: "{{ __preflight_plan.look.virtual_address | default(omit) }}"
         certificates: "{{ __preflight_plan.look.certificates | default(omit) }}"
         consul: "{{ __preflight_plan.look.consul | default(omit) }}"

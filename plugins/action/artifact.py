@@ -19,16 +19,6 @@ def proxy_of(arguments: Values) -> dict[str, str]:
     return download.proxy_environment(arguments.get("proxy") or "", arguments.get("no_proxy") or [])
 
 
-def bundled_checksum(bundle: str, file: str, version: str) -> str:
-    entry = bundle_file.require(bundle, f"artifacts/{file}")
-    if entry.get("version") != version:
-        raise bundle_file.BundleError(
-            f"The bundle {bundle} contains version {entry.get('version')} of {file}, but version {version} is "
-            "required. Rebuild the bundle with playbooks/bundle.yml."
-        )
-    return str(entry["sha256"])
-
-
 class ActionModule(BundleAction):
     def perform(self, task_vars: Values) -> Values:
         arguments = {key: value for key, value in self._task.args.items() if key != "local_file"}
@@ -58,7 +48,9 @@ class ActionModule(BundleAction):
         pin = checksums.pin_path(arguments.get("checksum_directory") or "", name, version, file)
         save = not self._task.check_mode
         if arguments.get("bundle") and not local:
-            return checksums.resolve(pin, lambda: bundled_checksum(arguments["bundle"], file, version), save=save)
+            return checksums.resolve(
+                pin, lambda: checksums.of_bundled_file(arguments["bundle"], file, version), save=save
+            )
         with download.environment(proxy_of(arguments)):
             timeout = int(arguments.get("timeout_seconds") or 60)
             return checksums.first_use(pin, local, arguments["checksum_url"], timeout, save=save)

@@ -1,19 +1,34 @@
-"""Runs the module of the same name and, over the connection it has opened, bounds how far the host's clock is off."""
+"""Runs the module of the same name and measures the host's clock skew. Then checks the downloads that the host needs."""
 
 from __future__ import annotations
 
+import os
 import re
 import time
+from pathlib import Path
 from typing import Any
 
+from ansible import constants
+from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
+from ansible_collections.sutazai.platform.plugins.module_utils.bundle.download import without_credentials
+from ansible_collections.sutazai.platform.plugins.module_utils.common.problems import name_list
+from ansible_collections.sutazai.platform.plugins.module_utils.preflight import downloads
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight.clock import (
     GOOD_ENOUGH_SECONDS,
     narrowed,
     offset,
 )
+from ansible_collections.sutazai.platform.plugins.plugin_utils.role_artifacts import artifacts_of
 
 ATTEMPTS = 4
+DOWNLOAD_REMEDY = (
+    "Check the URL, and the host's DNS, firewall and trusted CAs. If the host has no internet access, set "
+    "platform_download_proxy, platform_artifact_directory, platform_artifact_mirror or platform_artifact_bundle."
+)
+MIRROR_REMEDY = (
+    "Check that platform_artifact_mirror serves these files to the host, or copy them to platform_artifact_directory."
+)
 
 
 class ActionModule(ActionBase):
@@ -28,7 +43,47 @@ class ActionModule(ActionBase):
             result["failed"] = False
         else:
             result["clock"] = self.clock()
+            if self._task.args.get("roles"):
+                result["state"]["download_problems"] = self.download_problems(result["state"], task_vars or {})
         return result
+
+    def download_problems(self, state: dict[str, Any], task_vars: dict[str, Any]) -> list[dict[str, str]]:
+        facts = {"architecture": state["architecture"], "distribution_major_version": state["release"]["release"]}
+        variables = {**task_vars, "ansible_facts": {**task_vars.get("ansible_facts", {}), **facts}}
+        results = Path(constants.DEFAULT_LOCAL_TMP) / f"downloads-{os.getppid()}-{self._task._uuid}"
+        problems, needed = [], []
+        for role in self._task.args["roles"]:
+            try:
+                artifacts = list(artifacts_of(role, variables, self._loader))
+            except AnsibleError as error:  # a setting may use facts or results that exist only later in the run
+                self._display.warning(f"Preflight cannot check the downloads of the role {role}: {error}")
+                continue
+            for options in artifacts:
+                try:
+                    if url := downloads.needed_url(options, state["artifacts"].get(options["name"], {}), results):
+                        needed.append({**options, "url": url, "role": role})
+                except downloads.ERRORS as error:
+                    what = f"{options['name']} {options['version']} cannot be installed on {task_vars['inventory_hostname']}."
+                    problems.append({"role": role, "what": what, "remedy": str(error)})
+        return problems + (self.unreachable(needed, task_vars) if needed else [])
+
+    def unreachable(self, needed: list[dict[str, Any]], task_vars: dict[str, Any]) -> list[dict[str, str]]:
+        """One problem for all files of a role that fail in the same way."""
+        requests = [
+            {key: options[key] for key in ("url", "proxy", "no_proxy", "timeout_seconds")} for options in needed
+        ]
+        result = self._execute_module(module_args={"downloads": requests}, task_vars=task_vars)
+        errors = result.get("download_errors") or [result.get("msg") or "the check failed"] * len(needed)
+        failed: dict[tuple[str, str, str], list[str]] = {}
+        for options, error in zip(needed, errors, strict=True):
+            if error:
+                key = (options["role"], error, MIRROR_REMEDY if options["mirror"] else DOWNLOAD_REMEDY)
+                failed.setdefault(key, []).append(without_credentials(options["url"]).partition("?")[0])
+        host = task_vars["inventory_hostname"]
+        return [
+            {"role": role, "what": f"{host} cannot download {name_list(urls)}: {error}.", "remedy": remedy}
+            for (role, error, remedy), urls in failed.items()
+        ]
 
     def clock(self) -> dict[str, float] | None:
         """The host reads its clock between two readings of ours; a quick answer bounds the difference well."""

@@ -10,7 +10,7 @@ version_added: "0.1.0"
 description:
   - Reads the distribution, memory, free disk space, listening ports, installed versions and the cluster membership stored in existing data directories.
   - Changes nothing. C(playbooks/preflight.yml) compares the result with the inventory.
-  - The action plugin of the same name also measures the host's clock skew.
+  - The action plugin of the same name also measures the host's clock skew, and checks the downloads of O(roles).
 author: SutazAI platform team (@sutazai)
 attributes:
   check_mode: {support: full, description: Reads only.}
@@ -26,6 +26,27 @@ options:
     type: list
     elements: str
     default: []
+  roles:
+    description: Roles of this collection whose artifacts must be installed already, or available from their sources.
+    type: list
+    elements: str
+    default: []
+    version_added: "0.2.0"
+  artifact_root:
+    description: Directory that contains the installed artifacts.
+    type: path
+    default: /opt/sutazai
+    version_added: "0.2.0"
+  downloads:
+    description: Downloads to test instead of collecting the state. Set by the action plugin.
+    type: list
+    elements: dict
+    version_added: "0.2.0"
+    suboptions:
+      url: {description: URL of the file., type: str, required: true}
+      proxy: {description: URL of the HTTP proxy., type: str, default: ""}
+      no_proxy: {description: Host names and domains that bypass the proxy., type: list, elements: str, default: []}
+      timeout_seconds: {description: Timeout for the server's response., type: int, default: 60}
   disk_path:
     description: Path at which to measure the free disk space.
     type: path
@@ -61,7 +82,7 @@ EXAMPLES = r"""
 RETURN = r"""
 state:
   description: The state of the host.
-  returned: always
+  returned: unless O(downloads) is set
   type: dict
   contains:
     release: {description: Distribution and release., type: dict}
@@ -70,9 +91,11 @@ state:
     addresses: {description: The IPv4 addresses of the host's network interfaces., type: list, elements: str}
     cpus: {description: Number of CPUs., type: int}
     disk_free_mb: {description: "Free disk space at O(disk_path), in MB.", type: int}
-    artifact_disk_free_mb: {description: "Free space in C(/opt/sutazai), or null if that is on the same file system as O(disk_path).", type: int}
+    artifact_disk_free_mb: {description: "Free space in O(artifact_root), or null if that is on the same file system as O(disk_path).", type: int}
     file_systems: {description: "The keys C(device) and C(size_mb) for each of O(directories).", type: dict}
     installed: {description: Which of the roles C(ollama) and C(registry) are already installed., type: list, elements: str}
+    artifacts: {description: "Checksums of the installed artifacts, by name and version.", type: dict}
+    download_problems: {description: "The keys C(role), C(what) and C(remedy) for each unavailable artifact.", type: list, elements: dict}
     listeners: {description: "The command line of the listening process, for each of O(ports) that is in use.", type: dict}
     packages: {description: Versions of installed packages., type: dict}
     virtual_address: {description: "MAC address of the virtual IP address (C(answers), empty if unused) and of this host (C(own)).", type: dict}
@@ -81,6 +104,11 @@ state:
     rabbitmq: {description: "RabbitMQ nodes with data on this host, and their cluster members.", type: dict}
     redis: {description: "Redis mode, data size and the cluster nodes in the existing data.", type: dict}
     postgresql: {description: Database clusters and Patroni's scope., type: dict}
+download_errors:
+  description: The error of each of O(downloads), or an empty string.
+  returned: when O(downloads) is set
+  type: list
+  elements: str
 clock:
   description: Offset of the host's clock from the controller's clock, in seconds. Positive if the host is ahead.
   returned: when the offset could be measured
@@ -93,7 +121,7 @@ clock:
 import os
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.sutazai.platform.plugins.module_utils.preflight import host_state
+from ansible_collections.sutazai.platform.plugins.module_utils.preflight import host_state, reachability
 
 
 def main() -> None:
@@ -101,6 +129,18 @@ def main() -> None:
         argument_spec={
             "ports": {"type": "list", "elements": "int", "default": []},
             "directories": {"type": "list", "elements": "str", "default": []},
+            "roles": {"type": "list", "elements": "str", "default": []},
+            "artifact_root": {"type": "path", "default": "/opt/sutazai"},
+            "downloads": {
+                "type": "list",
+                "elements": "dict",
+                "options": {
+                    "url": {"type": "str", "required": True, "no_log": True},
+                    "proxy": {"type": "str", "default": "", "no_log": True},
+                    "no_proxy": {"type": "list", "elements": "str", "default": []},
+                    "timeout_seconds": {"type": "int", "default": 60},
+                },
+            },
             "disk_path": {"type": "path", "default": "/var/lib"},
             "virtual_address": {"type": "str"},
             "certificates": {"type": "dict", "default": {}},
@@ -111,6 +151,8 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
+    if module.params["downloads"]:
+        module.exit_json(changed=False, download_errors=reachability.errors(module.params["downloads"]))
     state = {
         "release": host_state.release(),
         "memory_mb": host_state.memory_mb(),
@@ -118,11 +160,14 @@ def main() -> None:
         "addresses": host_state.addresses(),
         "cpus": host_state.cpus(),
         "disk_free_mb": host_state.disk_free_mb(module.params["disk_path"]),
-        "artifact_disk_free_mb": host_state.separate_disk_free_mb("/opt/sutazai", module.params["disk_path"]),
+        "artifact_disk_free_mb": host_state.separate_disk_free_mb(
+            module.params["artifact_root"], module.params["disk_path"]
+        ),
         "file_systems": {
             path: host_state.file_system(path) for path in module.params["directories"] if path.startswith("/")
         },
         "installed": host_state.installed(),
+        "artifacts": host_state.artifacts(module.params["artifact_root"]),
         "listeners": host_state.listeners(module.params["ports"]),
         "packages": host_state.packages(),
     }

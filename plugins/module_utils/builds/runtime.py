@@ -117,12 +117,28 @@ def _run(command: Sequence[str], directory: Path, environment: Mapping[str, str]
         raise BuildFailed("\n".join([failure, *done.stderr.splitlines()[-10:]]))
 
 
-def build(debian: str, archive: Path, environment: Mapping[str, str]) -> None:
-    """Write the archive. `environment` is added to pip's, for a proxy."""
+def _pip() -> list[str]:
     pip = find_pip()
     if not pip:
         raise BuildFailed(f"The runtime cannot be built because the controller has no pip. {NO_PIP}")
-    pip += ["--quiet", "--disable-pip-version-check", "--no-input"]
+    return [*pip, "--quiet", "--disable-pip-version-check", "--no-input"]
+
+
+def check_index(environment: Mapping[str, str]) -> None:
+    """Download the small build backend and discard it. Only pip knows which index its configuration selects."""
+    failure = (
+        "pip on the controller cannot download from the Python package index. Check pip's configuration "
+        "(PIP_INDEX_URL) and platform_download_proxy, or use platform_artifact_bundle. pip's output:"
+    )
+    arguments = ["download", "--no-deps", "--require-hashes", "--only-binary", ":all:"]
+    arguments += ["--requirement", str(source_directory() / "requirements-build.lock")]
+    with tempfile.TemporaryDirectory(prefix="sutazai-runtime-") as scratch:
+        _run([*_pip(), *arguments], Path(scratch), environment, failure)
+
+
+def build(debian: str, archive: Path, environment: Mapping[str, str]) -> None:
+    """Write the archive. `environment` is added to pip's, for a proxy."""
+    pip = _pip()
     unreachable = (
         f"pip on the controller could not download the runtime's dependencies for Debian {debian}. Check pip's "
         "configuration (PIP_INDEX_URL) and platform_download_proxy, or use platform_artifact_bundle. pip's output:"

@@ -14,6 +14,7 @@ from ansible.module_utils.urls import ConnectionError as UrlsConnectionError
 from ansible.module_utils.urls import open_url
 
 from ..builds.store import locked, sha256_of
+from . import file as bundle_file
 from .artifact import (
     SAFE_NAME,
     SHA256,
@@ -100,6 +101,16 @@ def of_supplied_file(path: Path, pin: Path) -> str:
                 f"{pin.parent.name} is required. Replace the file or remove it from platform_artifact_directory."
             )
     return digest
+
+
+def of_bundled_file(bundle: str, file: str, version: str) -> str:
+    entry = bundle_file.require(bundle, f"artifacts/{file}")
+    if entry.get("version") != version:
+        raise bundle_file.BundleError(
+            f"The bundle {bundle} contains version {entry.get('version')} of {file}, but version {version} is "
+            "required. Rebuild the bundle with playbooks/bundle.yml."
+        )
+    return str(entry["sha256"])
 
 
 def resolve(pin: Path, read: Callable[[], str], *, save: bool) -> str:

@@ -16,6 +16,7 @@ import subprocess
 import tempfile
 import time
 
+from ansible_collections.sutazai.platform.plugins.module_utils.bundle.artifact import read_receipt
 from ansible_collections.sutazai.platform.plugins.module_utils.common.host import memory_bytes, text
 from ansible_collections.sutazai.platform.plugins.module_utils.postgresql.patroni_host import data_directory
 
@@ -71,6 +72,16 @@ def installed(root: str = "/") -> list[str]:
     """Which of the roles with a large first installation are already on the host."""
     programs = {"ollama": "usr/local/bin/ollama", "registry": "usr/bin/docker-registry"}
     return [role for role, path in programs.items() if os.path.exists(os.path.join(root, path))]
+
+
+def artifacts(directory: str) -> dict[str, dict[str, str]]:
+    """The checksums of the completely installed artifacts, by name and version."""
+    found: dict[str, dict[str, str]] = {}
+    for path in glob.glob("*/*", root_dir=directory):
+        if sha256 := read_receipt(os.path.join(directory, path)).get("sha256"):
+            name, version = os.path.split(path)
+            found.setdefault(name, {})[version] = sha256
+    return found
 
 
 def addresses(root: str = "/") -> list[str]:

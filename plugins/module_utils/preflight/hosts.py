@@ -286,6 +286,13 @@ def certificates(name: str, plan: Plan, state: State) -> list[Problem]:
     ]
 
 
+def downloads(name: str, plan: Plan, state: State) -> list[Problem]:
+    return [
+        Problem(found["what"], f"host {name}, role {found['role']}", found["remedy"])
+        for found in state.get("download_problems", [])
+    ]
+
+
 HOST_RULES = (
     release,
     architecture,
@@ -296,6 +303,7 @@ HOST_RULES = (
     shared_disks,
     ports,
     certificates,
+    downloads,
     consul,
     rabbitmq,
     redis,

@@ -74,6 +74,7 @@ SETTINGS: dict[str, Any] = {
     "preflight_clock_skew_limit_seconds": 2,
     "preflight_accept_existing_data": [],
     "preflight_accept_ports": [],
+    "preflight_accept_downloads": [],
 }
 
 

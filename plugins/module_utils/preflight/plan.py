@@ -145,6 +145,7 @@ def plan(inventory: Inventory, host: Host) -> dict[str, Any]:
     required = host.get("preflight_memory_required_mb")
     return {
         "address": host.address,
+        "download_roles": [role for role in host.roles if role not in (host.get("preflight_accept_downloads") or [])],
         "look": look,
         "expect": expect,
         "ports": ports_of(inventory, host),

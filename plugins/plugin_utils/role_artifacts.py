@@ -1,0 +1,46 @@
+"""The artifacts that a role would install on a host, read from the role's own tasks."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+from typing import Any
+
+from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar
+from ansible_collections.sutazai.platform.plugins.module_utils.bundle import contents
+
+ROLES = Path(__file__).resolve().parents[2] / "roles"
+TEXT_OPTIONS = (
+    *("name", "version", "file", "sha256", "url", "mirror", "bundle", "directory", "proxy", "timeout_seconds"),
+    *("build", "build_directory", "checksum_url", "checksum_directory"),
+)
+
+
+def artifacts_of(role: str, variables: Mapping[str, Any], loader: DataLoader) -> Iterator[dict[str, Any]]:
+    """The options of the module `artifact` for each of the role's files."""
+
+    def load(path: Path) -> Any:
+        return loader.load_from_file(str(path), unsafe=True, trusted_as_template=True) if path.exists() else {}
+
+    tasks = [
+        task
+        for path in sorted((ROLES / role / "tasks").glob("*.yml"))
+        if b"artifact_name:" in path.read_bytes()  # parsing all task files would slow down every run
+        for task in contents.wants(load(path))[0]
+        if task["kind"] == "artifact"
+    ]
+    for task in tasks:
+        scope = {
+            **load(ROLES / "artifact/defaults/main.yml"),
+            **load(ROLES / role / "defaults/main.yml"),
+            **variables,
+            **load(ROLES / role / "vars/main.yml"),
+            **task["vars"],
+        }
+        for item in [None] if task["loop"] is None else Templar(loader, variables=scope).template(task["loop"]):
+            templar = Templar(loader, variables={**scope, task["loop_var"]: item})
+            if all(templar.evaluate_conditional(condition) for condition in task["when"]):
+                options = {name: str(templar.template(scope[f"artifact_{name}"]) or "") for name in TEXT_OPTIONS}
+                no_proxy = templar.template(scope["artifact_no_proxy"])
+                yield {**options, "no_proxy": no_proxy.split(",") if isinstance(no_proxy, str) else list(no_proxy)}
