@@ -82,6 +82,7 @@ import tempfile
 from pathlib import Path
 
 from ansible_collections.sutazai.platform.plugins.module_utils.application_content import daemon, trees
+from ansible_collections.sutazai.platform.plugins.module_utils.common import durable
 from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import (
     CONNECTION_ARGUMENTS,
@@ -104,6 +105,8 @@ def install(transfer: str, directory: Path, versions: list[str]) -> None:
         for version in versions:
             (directory / version).parent.mkdir(mode=0o700, exist_ok=True)
             os.rename(os.path.join(incoming, version), directory / version)
+            durable.sync((directory / version).parent)
+        durable.sync(directory)
 
 
 def main() -> None:

@@ -57,7 +57,7 @@ import tempfile
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.sutazai.platform.plugins.module_utils.bundle import artifact as lib
-from ansible_collections.sutazai.platform.plugins.module_utils.common import host
+from ansible_collections.sutazai.platform.plugins.module_utils.common import durable, host
 from ansible_collections.sutazai.platform.plugins.module_utils.common.commands import ask
 
 REPOSITORY = "/var/cache/sutazai/packages"
@@ -93,11 +93,7 @@ def release(module):
 
 def write(path, text):
     os.makedirs(os.path.dirname(path), mode=0o755, exist_ok=True)
-    handle, scratch = tempfile.mkstemp(dir=os.path.dirname(path), prefix=".")
-    with os.fdopen(handle, "w", encoding="utf-8") as target:
-        target.write(text)
-    os.chmod(scratch, 0o644)
-    os.replace(scratch, path)
+    durable.write(path, text)
 
 
 def unpack(path, sha256):
@@ -128,7 +124,7 @@ def unpack(path, sha256):
         write(os.path.join(incoming, ".sha256"), sha256)
         if os.path.exists(REPOSITORY):
             shutil.rmtree(REPOSITORY)
-        os.rename(incoming, REPOSITORY)
+        durable.replace(incoming, REPOSITORY)
     finally:
         shutil.rmtree(incoming, ignore_errors=True)
 

@@ -106,6 +106,7 @@ import os
 import time
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.sutazai.platform.plugins.module_utils.common import durable
 from ansible_collections.sutazai.platform.plugins.module_utils.common.commands import ask
 from ansible_collections.sutazai.platform.plugins.module_utils.common.directories import make_directories
 from ansible_collections.sutazai.platform.plugins.module_utils.common.freshness import newer_than, start_time
@@ -215,6 +216,7 @@ def main() -> None:
         result["changed"] = True
         if act:
             unit.systemctl("enable" if wanted["enabled"] else "disable", unit.name)
+            durable.sync_enabled_units()
 
     active = shown["ActiveState"] in ("active", "reloading")
     if wanted["state"] == "stopped":

@@ -73,6 +73,7 @@ import os
 import tempfile
 import time
 
+from ansible_collections.sutazai.platform.plugins.module_utils.common import durable
 from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import open_url
 from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule
 from ansible_collections.sutazai.platform.plugins.module_utils.gateway import apply as steps
@@ -103,7 +104,7 @@ def write(module: RedactingModule, name: str, text: str) -> None:
             file.write(text)
         module.set_group_if_different(candidate, module.params["group"], False)
         module.set_mode_if_different(candidate, module.params["mode"], False)
-        os.replace(candidate, os.path.join(directory, name))
+        durable.replace(candidate, os.path.join(directory, name))
     except BaseException:
         os.unlink(candidate)
         raise

@@ -14,6 +14,7 @@ description:
     M(ansible.builtin.copy) or M(ansible.builtin.file).
   - To use a template, render it with a template lookup in O(files[].content).
   - Each file is replaced atomically and only if its content differs, so its modification time shows the last real change.
+  - All changes are flushed to the disk before the module returns, so they survive a power cut.
 notes:
   - Missing parent directories of a directory are created with mode 0755, regardless of the umask.
   - Some unit file settings, such as C(RestartSec), do not affect the running process. If only such settings change in a unit file or drop-in, the
@@ -101,9 +102,12 @@ found_paths:
 import os
 import shlex
 import shutil
+import stat
 import tempfile
+from pathlib import Path
 
 from ansible.module_utils.common.text.converters import to_bytes, to_text
+from ansible_collections.sutazai.platform.plugins.module_utils.common import durable
 from ansible_collections.sutazai.platform.plugins.module_utils.common.directories import make_directories
 from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule
 from ansible_collections.sutazai.platform.plugins.module_utils.common.unit_files import needs_only_daemon_reload
@@ -184,10 +188,10 @@ def ensure_file(module: RedactingModule, wanted: dict) -> tuple[bool, dict | Non
     if wanted["in_place"] and before is not None:
         with open(path, "wb") as file:
             file.write(content)
-        os.unlink(candidate)
     else:
-        # The new file has its owner and mode before it is in place: no moment in which a secret can be read.
-        module.atomic_move(candidate, path, keep_dest_attrs=False)
+        status = os.stat(candidate)
+        durable.write(path, content, stat.S_IMODE(status.st_mode), (status.st_uid, status.st_gid))
+    os.unlink(candidate)
     set_attributes(module, wanted, True)
     # With its previous time the file causes no restart (clustered_service). In this order, an interruption causes one.
     if previous and module.run_command(["systemctl", "daemon-reload"])[0] == 0:
@@ -219,6 +223,20 @@ def ensure_absent(module: RedactingModule, wanted: dict) -> bool:
     return True
 
 
+def ensure(module: RedactingModule, wanted: dict) -> tuple[bool, dict | None]:
+    diff = None
+    if wanted["state"] == "file":
+        changed, diff = ensure_file(module, wanted)
+    elif wanted["state"] == "directory":
+        changed = ensure_directory(module, wanted)
+    else:
+        changed = ensure_absent(module, wanted)
+    if changed and not module.check_mode:
+        path = Path(wanted["path"])
+        durable.sync(path.parent if wanted["state"] == "absent" else path)
+    return changed, diff
+
+
 def main() -> None:
     module = RedactingModule(
         argument_spec={
@@ -236,13 +254,10 @@ def main() -> None:
     found_paths = [path for path in module.params["look_for"] if os.path.lexists(path)]
     changed_paths, diffs = [], []
     for wanted in module.params["files"]:
-        diff = None
-        if wanted["state"] == "file":
-            changed, diff = ensure_file(module, wanted)
-        elif wanted["state"] == "directory":
-            changed = ensure_directory(module, wanted)
-        else:
-            changed = ensure_absent(module, wanted)
+        try:
+            changed, diff = ensure(module, wanted)
+        except OSError as error:
+            module.fail_json(msg=f"Cannot update {wanted['path']}: {error}")
         if changed:
             changed_paths.append(wanted["path"])
             diffs.append(diff or {"before": "", "after": f"{wanted['path']}: {wanted['state']}, {wanted['mode']}\n"})

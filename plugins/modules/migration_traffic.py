@@ -108,6 +108,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.sutazai.platform.plugins.module_utils.common import durable
 from ansible_collections.sutazai.platform.plugins.module_utils.migration import traffic
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.stopped import Stopped
 
@@ -144,9 +145,7 @@ class Share:
             refused = ask(self.socket, f"set map {self.file} share {share}").strip()
             if refused:
                 raise Stopped(f"HAProxy at the old address rejected the traffic weight: {refused}")
-        following = self.file.with_suffix(".next")
-        following.write_text(f"share {share}\n")
-        following.replace(self.file)
+        durable.write(self.file, f"share {share}\n")
 
     def age(self) -> float:
         return time.time() - self.file.stat().st_mtime

@@ -117,6 +117,7 @@ from urllib.error import HTTPError, URLError
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.sutazai.platform.plugins.module_utils.bundle.artifact import sha256_of
+from ansible_collections.sutazai.platform.plugins.module_utils.common import durable
 from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import open_url
 from ansible_collections.sutazai.platform.plugins.module_utils.ollama import models as lib
 
@@ -242,8 +243,7 @@ def main() -> None:
                 server.ask("/api/create", lib.request(each, checksums))
                 digests = server.digests()
                 notes[doing] = {"definition": lib.definition(each), "digest": digests[lib.full_name(doing)]}
-                with open(given["notes_file"], "w", encoding="utf-8") as file:
-                    json.dump(notes, file, indent=2)
+                durable.write(given["notes_file"], json.dumps(notes, indent=2))
         names = [each["name"] for each in given["models"]]
         module.exit_json(digests={name: digests.get(lib.full_name(name), "") for name in names}, **result)
     except (Refusal, OSError, ValueError) as error:

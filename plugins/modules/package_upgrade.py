@@ -72,6 +72,7 @@ stopped:
 import os
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.sutazai.platform.plugins.module_utils.common import durable
 from ansible_collections.sutazai.platform.plugins.module_utils.packages import apt_upgrade, dpkg, dpkg_work
 
 
@@ -142,10 +143,7 @@ class Policy:
         with open("/proc/self/stat", encoding="utf-8") as file:
             started = file.read().rpartition(")")[2].split()[19]
         script = apt_upgrade.policy_script(self.units, os.getpid(), started)
-        partial = f"{self.path}.sutazai"
-        with os.fdopen(os.open(partial, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o755), "w", encoding="utf-8") as file:
-            file.write(script)
-        os.replace(partial, self.path)
+        durable.write(self.path, script, 0o755)
         self.ours = True
         return self
 

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import fcntl
 import hashlib
-import os
 import tempfile
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
+
+from ..common import durable
 
 #: Builds of one kind that stay in the directory, so that a return to an earlier release needs no new build.
 KEEP = 3
@@ -65,8 +66,8 @@ def ensure(path: Path, kind: str, build: Callable[[Path], None]) -> str:
             digest = sha256_of(partial)
             checksum_file(partial).write_text(f"{digest}  {path.name}\n", encoding="utf-8")
             checksum_file(path).unlink(missing_ok=True)
-            os.replace(partial, path)
-            os.replace(checksum_file(partial), checksum_file(path))
+            durable.replace(partial, path)
+            durable.replace(checksum_file(partial), checksum_file(path))
         older = sorted(set(path.parent.glob(kind)) - {path}, key=lambda other: other.stat().st_mtime, reverse=True)
         for other in older[KEEP - 1 :]:
             checksum_file(other).unlink(missing_ok=True)

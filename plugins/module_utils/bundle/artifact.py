@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import errno
 import hashlib
 import json
 import os
@@ -14,6 +13,8 @@ import tarfile
 import tempfile
 import time
 import zipfile
+
+from ..common import durable
 
 RECEIPT = ".receipt.json"
 CHUNK_BYTES = 1024 * 1024
@@ -274,22 +275,6 @@ def unpack(path, root, member, file):
         os.chmod(wanted, 0o755)  # noqa: S103 - everyone may run it
 
 
-def _sync(root):
-    """Everything on disk before the directory gets its final name."""
-    for parent, _dirs, files in os.walk(root):
-        for path in [parent] + [os.path.join(parent, name) for name in files]:
-            if os.path.islink(path):
-                continue
-            handle = os.open(path, os.O_RDONLY)
-            try:
-                os.fsync(handle)
-            except OSError as error:
-                if error.errno not in (errno.EINVAL, errno.EROFS):
-                    raise
-            finally:
-                os.close(handle)
-
-
 def install(path, base, version, sha256, member, file):
     """Unpack into a nameless directory, then give it its name: an interrupted run leaves nothing that looks complete."""
     incoming = tempfile.mkdtemp(prefix=".incoming-", dir=base)
@@ -305,7 +290,7 @@ def install(path, base, version, sha256, member, file):
         receipt = {"file": file, "sha256": sha256, "installed_at": int(time.time()), "sizes": sizes}
         with open(os.path.join(incoming, RECEIPT), "w", encoding="utf-8") as handle:
             json.dump(receipt, handle)
-        _sync(incoming)
+        durable.sync_tree(incoming)
         final = os.path.join(base, version)
         if os.path.lexists(final):
             replaced = tempfile.mkdtemp(prefix=".replaced-", dir=base)
@@ -314,6 +299,7 @@ def install(path, base, version, sha256, member, file):
             shutil.rmtree(replaced, ignore_errors=True)
         else:
             os.rename(incoming, final)
+        durable.sync(base)
     finally:
         shutil.rmtree(incoming, ignore_errors=True)
 
@@ -334,7 +320,7 @@ def link(destination, target):
     if os.path.lexists(scratch):
         os.unlink(scratch)
     os.symlink(target, scratch)
-    os.replace(scratch, destination)
+    durable.replace(scratch, destination)
     if os.path.isfile(target):
         os.utime(target)  # newer than the processes that run what was linked before: they want a restart
 

@@ -9,8 +9,11 @@ import json
 import os
 import re
 import shutil
+import subprocess
 import tempfile
 import time
+
+from . import durable
 
 RECEIPT = ".receipt.json"
 SAFE_NAME = re.compile(r"^[A-Za-z0-9][A-Za-z0-9._+~-]*$")
@@ -44,13 +47,9 @@ def is_complete(directory: str) -> bool:
 
 
 def finish(directory: str, version: str) -> None:
-    """Says that it is complete; written last, in one step."""
-    partial = os.path.join(directory, f"{RECEIPT}.partial")
-    with open(partial, "w", encoding="utf-8") as handle:
-        json.dump({"version": version, "installed_at": int(time.time())}, handle)
-        handle.flush()
-        os.fsync(handle.fileno())
-    os.replace(partial, os.path.join(directory, RECEIPT))
+    """Mark the environment as complete, after its files have reached the disk."""
+    subprocess.run(["/bin/sync", "--file-system", directory], check=True)  # one flush for thousands of files
+    durable.write(os.path.join(directory, RECEIPT), json.dumps({"version": version, "installed_at": int(time.time())}))
 
 
 def installed_at(directory: str) -> float:
@@ -72,7 +71,7 @@ def switch(link: str, target: str) -> None:
     with tempfile.TemporaryDirectory(prefix=".switch-", dir=os.path.dirname(link)) as scratch:
         made = os.path.join(scratch, "link")
         os.symlink(target, made)
-        os.replace(made, link)
+        durable.replace(made, link)
 
 
 def superfluous(root: str, link: str, current: str, keep: int) -> list[str]:

@@ -11,6 +11,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
+from ..common import durable
 from .ruleset import DELETE, TABLE
 
 SAVED = Path("/etc/sutazai-firewall.nft")
@@ -45,17 +46,6 @@ ROLL_BACK = ["flock", LOCK, "sh", "-c", f"if [ -e {PREVIOUS} ]; then {NFT} -f {P
 
 def read(path: Path) -> str:
     return path.read_text(encoding="utf-8") if path.exists() else ""
-
-
-def write(path: Path, text: str) -> None:
-    """A power failure leaves the old file or the new file."""
-    partial = path.with_name(f".{path.name}.partial")
-    with partial.open("w", encoding="utf-8") as file:
-        os.fchmod(file.fileno(), 0o644)
-        file.write(text)
-        file.flush()
-        os.fsync(file.fileno())
-    partial.replace(path)
 
 
 def source_addresses(peers: Sequence[str]) -> set[str]:
@@ -132,7 +122,7 @@ class Firewall(Table):
 
     def start_trial(self, ruleset: str, seconds: int) -> None:
         self.roll_back()  # the rules of an interrupted run were never confirmed
-        write(PREVIOUS, DELETE + self.loaded())
+        durable.write(PREVIOUS, DELETE + self.loaded())
         timer = [f"--unit={TIMER}", f"--on-active={seconds}s", "--timer-property=AccuracySec=1s"]
         self.run("systemd-run", "--quiet", "--collect", *timer, "--", *ROLL_BACK)
         # If the timer has already expired, nothing would undo the change.
@@ -145,10 +135,11 @@ class Firewall(Table):
                 "Increase firewall_rollback_seconds."
             )
         self.stop_timer()
-        write(SAVED, ruleset)
+        durable.write(SAVED, ruleset)
         if read(UNIT) != UNIT_TEXT or not ENABLED.is_symlink():
-            write(UNIT, UNIT_TEXT)
+            durable.write(UNIT, UNIT_TEXT)
             self.run("systemctl", "enable", UNIT.name)  # also reloads systemd
+            durable.sync_enabled_units()
         self.run("systemctl", "start", UNIT.name)
 
     def remove(self) -> None:

@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import json
-import os
 import subprocess
 import time
 from pathlib import Path
@@ -12,6 +11,8 @@ from typing import IO, Any
 
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.state import TIME
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.stopped import Stopped
+
+from ..common import durable
 
 
 def now() -> str:
@@ -34,12 +35,7 @@ class StateFile:
     def save(self, **changes: Any) -> None:
         self.values |= changes
         self.path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-        partial = self.path.with_suffix(".partial")
-        with partial.open("w", encoding="utf-8") as file:
-            json.dump(self.values, file)
-            file.flush()
-            os.fsync(file.fileno())
-        partial.replace(self.path)
+        durable.write(self.path, json.dumps(self.values), 0o600)
 
 
 def run(name: str, command: str, stdin: IO[bytes] | None = None, stdout: IO[bytes] | None = None) -> None:

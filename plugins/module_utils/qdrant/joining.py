@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import json
-import os
 import time
 from collections.abc import Callable, Mapping
 from pathlib import Path
@@ -15,6 +14,8 @@ from ansible_collections.sutazai.platform.plugins.module_utils.migration.store_a
 from ansible_collections.sutazai.platform.plugins.module_utils.qdrant import decisions
 from ansible_collections.sutazai.platform.plugins.module_utils.qdrant.cluster import ACTIVE, Member, Shard
 from ansible_collections.sutazai.platform.plugins.module_utils.qdrant.decisions import NotYet
+
+from ..common import durable
 
 POLL_SECONDS = 1.0
 
@@ -91,9 +92,4 @@ class Joining:
         return [(entry[0], entry[1]) for entry in json.loads(self._file.read_text(encoding="utf-8"))]
 
     def _record(self, shards: list[Shard]) -> None:
-        temporary = self._file.with_suffix(".tmp")
-        with temporary.open("w", encoding="utf-8") as file:
-            json.dump(shards, file)
-            file.flush()
-            os.fsync(file.fileno())
-        temporary.replace(self._file)
+        durable.write(self._file, json.dumps(shards))
