@@ -16,6 +16,7 @@
     name: vm.overcommit_memory
     value: "1"
     sysctl_file: /etc/sysctl.d/60-application-redis.conf
+    sysctl_set: true
   when: >-
     ansible_facts['virtualization_role'] | default('') != 'guest'
     or ansible_facts['virtualization_type'] | default('') not in __application_redis_containers

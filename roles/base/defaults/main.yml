@@ -9,7 +9,6 @@ base_sysctl:
   net.core.somaxconn: "4096"
   net.ipv4.tcp_keepalive_time: "120"
   net.ipv4.tcp_retries2: "8"
-  vm.overcommit_memory: "{{ '1' if 'redis' in group_names else '0' }}"
   vm.swappiness: "1"
 base_open_files_limit: 65536
 base_journal_max_bytes: 536870912

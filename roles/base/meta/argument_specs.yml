@@ -35,13 +35,12 @@ argument_specs:
         type: str
         default: "{{ platform_domain }}"
       base_sysctl:
-        description: Kernel parameters (sysctl), as a mapping from name to value. Skipped in a container.
+        description: Kernel parameters (sysctl), as a mapping from name to value. Skipped in a container. The Redis roles set C(vm.overcommit_memory).
         type: dict
         default:
           net.core.somaxconn: "4096"
           net.ipv4.tcp_keepalive_time: "120"
           net.ipv4.tcp_retries2: "8"
-          vm.overcommit_memory: "{{ '1' if 'redis' in group_names else '0' }}"
           vm.swappiness: "1"
       base_open_files_limit:
         description: Open file limit (nofile) of login sessions. Services set their own limit in their systemd unit.

@@ -18,12 +18,15 @@
     replace: '\1'
     unsafe_writes: true
 
+# vm.overcommit_memory belongs to Redis. An entry that an earlier release left in this file would override it at boot.
 - name: Set kernel parameters
   ansible.posix.sysctl:
     name: "{{ item.key }}"
-    value: "{{ item.value }}"
+    value: "{{ omit if item.value is none else item.value }}"
+    state: "{{ 'absent' if item.value is none else 'present' }}"
+    reload: "{{ item.value is not none }}"
     sysctl_file: /etc/sysctl.d/90-sutazai.conf
-  loop: "{{ base_sysctl | dict2items }}"
+  loop: "{{ {'vm.overcommit_memory': none} | combine(base_sysctl) | dict2items }}"
   loop_control:
     label: "{{ item.key }}"
   when: not __base_in_container

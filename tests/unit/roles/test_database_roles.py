@@ -107,12 +107,6 @@ def test_a_query_is_not_protected_from_the_kernel_as_the_server_is():
     )
 
 
-@pytest.mark.parametrize(("groups", "mode"), [(["postgresql"], "0"), (["redis"], "1")])
-def test_memory_is_promised_without_limit_only_where_redis_forks(groups, mode):
-    """The role base sets it on the database's hosts, too."""
-    assert role("base", group_names=groups).value("base_sysctl")["vm.overcommit_memory"] == mode
-
-
 def test_a_pooler_that_fails_for_some_seconds_is_started_again():
     """systemd gives up after five failures in ten seconds where nothing else is said."""
     assert settings("pgbouncer", "unit.conf.j2")["Unit"]["StartLimitIntervalSec"] == "0"

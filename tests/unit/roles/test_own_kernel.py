@@ -54,6 +54,13 @@ def test_apparmor_is_installed_where_the_kernel_enables_it(found: list[str]) -> 
     assert ("apparmor" in packages(role)) == bool(found)
 
 
+def test_base_leaves_memory_overcommit_to_redis() -> None:
+    role = Role("base", {"group_names": ["application_redis"]})
+    task = last_task(role, "configure.yml")
+    (item,) = (item for item in role.templar.template(task["loop"]) if item["key"] == "vm.overcommit_memory")
+    assert Role("base", {"item": item}).templar.template(task["ansible.posix.sysctl"]["state"]) == "absent"
+
+
 def test_an_offline_bundle_has_the_packages_that_depend_on_the_host() -> None:
     assert "apparmor" in packages(Role("docker", {}, __docker_packages=[]))
     assert "chrony" in packages(Role("base", FACTS))
