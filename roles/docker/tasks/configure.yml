@@ -9,7 +9,7 @@
 - name: Write the Docker daemon configuration
   sutazai.platform.files:
     files: "{{ __docker_files + __docker_registry_directories }}"
-    look_for: ["{{ __docker_resolved_stub }}", "{{ __docker_apparmor }}"]
+    look_for: ["{{ __docker_resolved_stub }}", "{{ __docker_consul_forwarder }}", "{{ __docker_consul_scope }}", "{{ __docker_apparmor }}"]
   register: __docker_written
 
 # Links, so that a renewed authority is trusted at once. The engine looks into these directories at each request.

@@ -24,7 +24,12 @@ __docker_metrics: "{{ {'metrics-addr': docker_metrics_address} if docker_metrics
 __docker_dns: "{{ {'dns': [docker_dns_address]} if docker_dns_address else {} }}"
 __docker_dns_unit: /etc/systemd/system/sutazai-container-dns.service
 __docker_resolved_stub: /run/systemd/resolve/stub-resolv.conf
-__docker_host_resolver: "{{ '127.0.0.53' if __docker_resolved_stub in __docker_written.found_paths else '127.0.0.1' }}"
+# The stub file remains after systemd-resolved stops. Consul's units show which resolver serves .consul.
+__docker_consul_forwarder: /etc/systemd/system/consul-dns.service
+__docker_consul_scope: /etc/systemd/system/consul-dns-scope.service
+__docker_host_resolver: >-
+  {{ '127.0.0.53' if __docker_resolved_stub in __docker_written.found_paths
+     and (__docker_consul_scope in __docker_written.found_paths or __docker_consul_forwarder not in __docker_written.found_paths) else '127.0.0.1' }}
 
 __docker_files:
   - {path: "{{ __docker_drop_in | dirname }}", state: directory, mode: "0755"}

@@ -37,8 +37,18 @@ def test_docker_extends_the_sites_no_proxy(tmp_path: Path, name: str) -> None:
     assert (tmp_path / "no-proxy").read_text() == "NO_PROXY=.consul,p.internal,10.20.0.0/24,own.example.com\n"
 
 
+STUB = "/run/systemd/resolve/stub-resolv.conf"
+FORWARDER, SCOPE = (f"/etc/systemd/system/{unit}.service" for unit in ("consul-dns", "consul-dns-scope"))
+
+
 @pytest.mark.parametrize(
-    ("found", "resolver"), [((), "127.0.0.1"), (("/run/systemd/resolve/stub-resolv.conf",), "127.0.0.53")]
+    ("found", "resolver"),
+    [
+        ((), "127.0.0.1"),
+        ((STUB,), "127.0.0.53"),
+        ((STUB, FORWARDER), "127.0.0.1"),
+        ((STUB, FORWARDER, SCOPE), "127.0.0.53"),
+    ],
 )
 def test_containers_resolve_through_the_host_and_nobody_else_does(found: tuple[str, ...], resolver: str) -> None:
     role = docker(found)
