@@ -96,12 +96,19 @@ backups:
     database_bytes: {description: Size of the database., type: int}
     repository_bytes: {description: Size of the backup in the repository., type: int}
     damaged: {description: Whether the backup has page checksum errors., type: bool}
+    wal_start: {description: First WAL segment that the backup needs., type: str}
+    wal_stop: {description: Last WAL segment that the backup needs., type: str}
+    lsn_stop: {description: LSN at which the backup ended., type: str}
     repository: {description: Number of the repository that has the backup. Only with several repositories., type: int}
     repository_host: {description: Host of the repository that has the backup. Only with several repositories., type: str}
 age_seconds:
   description: Seconds since the newest backup finished. -1 if there is no backup.
   returned: always
   type: int
+archive_id:
+  description: Name of the archive's directory in the repository, such as C(17-1).
+  returned: always
+  type: str
 archive_first:
   description: First WAL segment in the archive.
   returned: always

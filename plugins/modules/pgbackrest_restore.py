@@ -15,6 +15,9 @@ description:
   - >-
     The restored files are not usable until M(sutazai.platform.postgresql_recovery) has replayed WAL. The module writes no recovery settings to the
     configuration, where they could affect a later recovery.
+  - >-
+    Fails before any change if the WAL archive has a gap before the target, ends before the target, or lacks commits that O(members) have.
+    O(accept_data_loss) allows such a short restore.
   - Fails if PostgreSQL is running on the data directory.
   - With several repositories, uses the reachable repository that has the newest suitable backup.
 options:
@@ -39,7 +42,19 @@ options:
     type: str
     default: postgres
   plan_only:
-    description: Whether to only select and validate the backup, without restoring it.
+    description: Whether to only select and validate the backup, without restoring it. The checksum of every needed WAL segment is verified too.
+    type: bool
+    default: false
+  target_timeline:
+    description: Timeline to recover. Use V(latest), V(current) (the timeline of the backup) or a timeline number.
+    type: str
+    default: latest
+  members:
+    description: The position of each member, by host, as M(sutazai.platform.postgresql_wal_position) returns it.
+    type: dict
+    default: {}
+  accept_data_loss:
+    description: Whether to restore as far as the WAL archive allows, if the target cannot be reached.
     type: bool
     default: false
 attributes:
@@ -70,6 +85,18 @@ unreadable:
   description: Error message for each repository that cannot be read, by host.
   returned: success
   type: dict
+timeline:
+  description: The value for O(sutazai.platform.postgresql_recovery#module:target_timeline).
+  returned: success
+  type: str
+minimum_lsn:
+  description: The value for O(sutazai.platform.postgresql_recovery#module:minimum_lsn).
+  returned: success
+  type: str
+data_loss:
+  description: Why the restore is short. Empty unless O(accept_data_loss) was needed.
+  returned: success
+  type: str
 target:
   description: The target time in PostgreSQL's timestamp format. Empty if no target time was set.
   returned: success
@@ -79,10 +106,16 @@ target:
 import os
 import pwd
 import time
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.sutazai.platform.plugins.module_utils.common import host
-from ansible_collections.sutazai.platform.plugins.module_utils.postgresql import pgbackrest, pgbackrest_archive
+from ansible_collections.sutazai.platform.plugins.module_utils.postgresql import (
+    pgbackrest,
+    pgbackrest_archive,
+    restore_plan,
+)
+from ansible_collections.sutazai.platform.plugins.module_utils.postgresql.archive_reader import ArchiveReader
 
 
 def make_directory(path: str, user: str) -> None:
@@ -97,6 +130,63 @@ def make_directory(path: str, user: str) -> None:
         os.chown(directory, owner.pw_uid, owner.pw_gid)
 
 
+def plan(module: AnsibleModule, base: list[str]) -> dict[str, Any]:
+    """Selects the backup, and fails unless the WAL archive leads from that backup to the target."""
+    wanted = module.params
+    repositories = pgbackrest_archive.each(wanted["stanza"], "info")
+    hosts = {number: host for number, (host, _arguments, _environment) in repositories.items()}
+    each = pgbackrest.inform(module.run_command, base, repositories, wanted["stanza"])
+    found = pgbackrest.merged(each, hosts)
+    unreadable = {hosts[number]: answer["error"] for number, answer in each.items() if number and answer["error"]}
+    archive_ids = {number: answer["archive_id"] for number, answer in each.items() if answer["archive_id"]}
+
+    def read(number: int, arguments: list[str]) -> bytes:
+        _host, source, environment = repositories[number]
+        command = [*base, *source, "--log-level-console=off", "--log-level-stderr=error", *arguments]
+        code, output, error = module.run_command(command, environ_update=environment, encoding=None)
+        if code:
+            raise pgbackrest.Refused(
+                f"pgbackrest {' '.join(arguments)} failed: {error.decode(errors='replace').strip()}"
+            )
+        return output
+
+    members = {
+        name: position if position.get("system_identifier") == found["system_identifier"] else {}
+        for name, position in wanted["members"].items()
+    }
+    # Under load, a replica has commits from after the primary's WAL switch.
+    members = {name: position for name, position in members.items() if position.get("primary")} or members
+    try:
+        target = pgbackrest.moment(wanted["target_time"], time.time()) if wanted["target_time"] else None
+        if found["error"]:
+            raise pgbackrest.Refused(f"The repository cannot be read: {found['error']}")
+        archive = ArchiveReader(read, wanted["stanza"], archive_ids)
+        route = restore_plan.find_route(archive, found["backups"], target, wanted["set"], wanted["target_timeline"])
+        end = restore_plan.find_end(archive, route, target, read_all=wanted["plan_only"])
+        loss = restore_plan.data_loss(route, end, target, members, list(unreadable))
+        if loss and not wanted["accept_data_loss"]:
+            raise pgbackrest.Refused(
+                f"{loss} If a member still has the data, start that member and take a backup. To restore anyway and "
+                "lose all later transactions on every member, add -e restore_accept_data_loss=true."
+            )
+    except (pgbackrest.Refused, OSError) as reason:
+        also = "".join(
+            f" The repository on {host} may have more backups, but it cannot be read: {why}"
+            for host, why in unreadable.items()
+        )
+        module.fail_json(msg=f"Nothing was restored. {reason}{'' if found['error'] else also}")
+    number = route.backup.get("repository", 0)
+    return {
+        "backup": route.backup,
+        "target": "" if target is None else pgbackrest.for_postgresql(target),
+        "timeline": route.recovery_timeline,
+        "minimum_lsn": end.lsn if end else "",
+        "data_loss": loss,
+        "repositories": [number, *(other for other in archive_ids if other != number)] if number else [],
+        "unreadable": unreadable,
+    }
+
+
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
@@ -106,6 +196,9 @@ def main() -> None:
             "set": {"type": "str", "default": ""},
             "user": {"type": "str", "default": "postgres"},
             "plan_only": {"type": "bool", "default": False},
+            "target_timeline": {"type": "str", "default": "latest"},
+            "members": {"type": "dict", "default": {}},
+            "accept_data_loss": {"type": "bool", "default": False},
         },
         supports_check_mode=True,
     )
@@ -118,30 +211,7 @@ def main() -> None:
             module.fail_json(msg=f"pgbackrest {arguments[-1]} failed: {(output + error).strip()}")
         return output
 
-    repositories = pgbackrest_archive.each(wanted["stanza"], "info")
-    hosts = {number: host for number, (host, _arguments, _environment) in repositories.items()}
-    each = pgbackrest.inform(module.run_command, base, repositories, wanted["stanza"])
-    found = pgbackrest.merged(each, hosts)
-    unreadable = {hosts[number]: answer["error"] for number, answer in each.items() if number and answer["error"]}
-    try:
-        target = pgbackrest.moment(wanted["target_time"], time.time()) if wanted["target_time"] else None
-        if found["error"]:
-            raise pgbackrest.Refused(f"The repository cannot be read: {found['error']}")
-        backup = pgbackrest.choose(found["backups"], target, wanted["set"])
-    except pgbackrest.Refused as reason:
-        also = "".join(
-            f" The repository on {host} may have more backups, but it cannot be read: {why}"
-            for host, why in unreadable.items()
-        )
-        module.fail_json(msg=f"Nothing was restored. {reason}{'' if found['error'] else also}")
-    number = backup.get("repository", 0)
-    others = [other for other in each if other != number and not each[other]["error"]]
-    result = {
-        "backup": backup,
-        "target": "" if target is None else pgbackrest.for_postgresql(target),
-        "repositories": [number, *others] if number else [],
-        "unreadable": unreadable,
-    }
+    result = plan(module, base)
     directory = wanted["data_directory"]
     if wanted["plan_only"]:
         module.exit_json(changed=False, **result)
@@ -159,10 +229,12 @@ def main() -> None:
             os.unlink(lock)
         # What pgBackRest doesn't know for a database, or what is left of one, it refuses to overwrite.
         delta = ["--delta"] if os.listdir(directory) else []
-        _host, source, environment = pgbackrest_archive.each(wanted["stanza"], "restore")[number]
+        _host, source, environment = pgbackrest_archive.each(wanted["stanza"], "restore")[
+            result["backup"].get("repository", 0)
+        ]
         run(
             environment,
-            *[*source, *delta, f"--pg1-path={directory}", f"--set={backup['label']}", "--type=none"],
+            *[*source, *delta, f"--pg1-path={directory}", f"--set={result['backup']['label']}", "--type=none"],
             *["--log-level-console=warn", "restore"],
         )
     module.exit_json(changed=True, **result)

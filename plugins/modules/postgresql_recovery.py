@@ -40,6 +40,12 @@ options:
     description: Timeline to recover. Use V(latest), V(current) (the timeline of the backup) or a timeline number.
     type: str
     default: latest
+  minimum_lsn:
+    description: >-
+      LSN of a commit, as M(sutazai.platform.pgbackrest_restore) returns it. The module fails if the recovery has neither replayed that commit nor
+      stopped at O(target_time).
+    type: str
+    default: ""
   wait_seconds:
     description: Timeout for the recovery.
     type: int
@@ -89,7 +95,7 @@ import time
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.sutazai.platform.plugins.module_utils.common.commands import ask
-from ansible_collections.sutazai.platform.plugins.module_utils.postgresql import pgbackrest
+from ansible_collections.sutazai.platform.plugins.module_utils.postgresql import pgbackrest, wal
 
 UNIT = "sutazai-postgresql-recovery.service"
 CONFIGURATION = "/run/sutazai-postgresql-recovery.conf"
@@ -211,8 +217,23 @@ class Recovery:
             self.module.fail_json(
                 msg=f"PostgreSQL recovered but did not shut down cleanly. Check `journalctl -u {UNIT}` and run the restore again."
             )
+        if self.wanted["minimum_lsn"] and not self.wanted["target_time"]:
+            self.require_replayed(self.wanted["minimum_lsn"], log)
         last = re.findall(r"last completed transaction was at log time (.+)", log)
         return {"last_transaction": last[-1].strip() if last else "", "target_reached": reached}
+
+    def require_replayed(self, lsn: str, log: str) -> None:
+        """PostgreSQL treats a missing segment as the end of the archive. The new timeline's history shows where."""
+        path = os.path.join(self.directory, "pg_wal", f"{self.result()['timeline']:08X}.history")
+        with open(path, encoding="utf-8") as file:
+            fork = wal.forks(file.read())[-1]
+        if fork.position <= wal.position(lsn):
+            self.module.fail_json(
+                msg=f"The recovery ended before the archived commit at LSN {lsn}. The other members keep their data. "
+                "Repair the WAL archive, and run the restore again with restore_target_timeline set to the timeline "
+                "that this run has printed.",
+                log=log.splitlines()[-40:],
+            )
 
     def result(self) -> dict:
         found = self.control()
@@ -230,6 +251,7 @@ def main() -> None:
             "restore_command": {"type": "str", "required": True},
             "target_time": {"type": "str", "default": ""},
             "target_timeline": {"type": "str", "default": "latest"},
+            "minimum_lsn": {"type": "str", "default": ""},
             "wait_seconds": {"type": "int", "default": 86400},
             "user": {"type": "str", "default": "postgres"},
         },

@@ -73,6 +73,9 @@ def backups_of(stanza: dict) -> list[dict[str, Any]]:
                 "database_bytes": int(size.get("size") or 0),
                 "repository_bytes": int((size.get("repository") or {}).get("delta") or 0),
                 "damaged": bool(entry.get("error")),
+                "wal_start": str((entry.get("archive") or {}).get("start") or ""),
+                "wal_stop": str((entry.get("archive") or {}).get("stop") or ""),
+                "lsn_stop": str((entry.get("lsn") or {}).get("stop") or "0/0"),
             }
         )
     return sorted(found, key=lambda backup: (backup["stop"], backup["label"]))
@@ -88,6 +91,7 @@ def describe(listing: list[dict], name: str) -> dict[str, Any]:
         "stanza_exists": bool(stanza) and status.get("code") not in (*STANZA_MISSING, UNREADABLE),
         "backup_running": bool(((status.get("lock") or {}).get("backup") or {}).get("held")),
         "backups": backups_of(stanza),
+        "archive_id": str((archives[-1].get("id") if archives else "") or ""),
         "archive_first": str((archives[-1].get("min") if archives else "") or ""),
         "archive_last": str((archives[-1].get("max") if archives else "") or ""),
         "system_identifier": str((stanza.get("db") or [{}])[-1].get("system-id") or ""),

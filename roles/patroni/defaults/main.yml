@@ -89,5 +89,6 @@ patroni_restart_always: false
 patroni_restore_replace_data: false
 patroni_restore_target_time: ""
 patroni_restore_target_timeline: latest
+patroni_restore_minimum_lsn: ""
 patroni_restore_repositories: []
 patroni_restore_timeout_seconds: 86400

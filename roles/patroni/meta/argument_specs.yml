@@ -730,6 +730,10 @@ argument_specs:
         description: Timeline to recover. V(current) is the timeline of the backup. Use a timeline number to return to the state before an earlier restore.
         type: str
         default: latest
+      patroni_restore_minimum_lsn:
+        description: LSN that the recovery must pass unless it stops at the target time, as returned by the C(restore) entry point of the pgbackrest role.
+        type: str
+        default: ''
       patroni_restore_repositories:
         description: >-
           Numbers of the repositories to read WAL from, as returned by the C(restore) entry point of the pgbackrest role. Empty if there is only one

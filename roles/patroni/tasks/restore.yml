@@ -10,6 +10,7 @@
     restore_command: "{{ __patroni_recovery_command }}"
     target_time: "{{ patroni_restore_target_time }}"
     target_timeline: "{{ patroni_restore_target_timeline }}"
+    minimum_lsn: "{{ patroni_restore_minimum_lsn }}"
     wait_seconds: "{{ patroni_restore_timeout_seconds }}"
   register: __patroni_recovered
 

@@ -33,3 +33,12 @@
       first if you may need the current data. To confirm, run again with -e restore_replace_data=true (role variable: patroni_restore_replace_data).
     quiet: true
   when: not patroni_restore_replace_data | bool
+
+# The restored member cannot become the leader without Consul.
+- name: Check that Consul has a leader before the restore
+  ansible.builtin.uri:
+    url: "{{ patroni_consul_url }}/v1/status/leader"
+    use_proxy: false
+  register: __patroni_consul_leader
+  check_mode: false
+  failed_when: __patroni_consul_leader.json | default('') | length == 0

@@ -40,3 +40,7 @@ pgbackrest_backup_type: incr
 pgbackrest_restore_target_time: ""
 pgbackrest_restore_set: ""
 pgbackrest_restore_plan_only: false
+pgbackrest_restore_target_timeline: latest
+pgbackrest_restore_accept_data_loss: false
+pgbackrest_restore_positions: {}
+pgbackrest_restore_repository_copy: ""

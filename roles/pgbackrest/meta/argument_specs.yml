@@ -71,7 +71,7 @@ argument_specs:
         description: Port of PostgreSQL on the members.
         type: int
         default: '{{ platform_postgresql_port | default(5432) }}'
-      pgbackrest_postgresql_superuser:
+      pgbackrest_postgresql_superuser: &pgbackrest_postgresql_superuser
         description: Name of the PostgreSQL superuser. pgBackRest connects as this user through the Unix socket on each member.
         type: str
         default: '{{ platform_postgresql_superuser | default(''postgres'') }}'
@@ -197,3 +197,27 @@ argument_specs:
         description: Whether to only select and validate the backup, without restoring it.
         type: bool
         default: false
+      pgbackrest_restore_target_timeline:
+        description: Timeline to recover. Use V(latest), V(current) (the timeline of the backup) or a timeline number.
+        type: str
+        default: latest
+      pgbackrest_restore_accept_data_loss:
+        description: Whether to restore as far as the WAL archive allows, if the archive has a gap or ends too early.
+        type: bool
+        default: false
+      pgbackrest_restore_positions:
+        description: Each member's position from the entry point C(position), by host. The restore fails if the archive lacks a member's commits.
+        type: dict
+        default: {}
+      pgbackrest_restore_repository_copy:
+        description: On a repository host, the directory of a copy of the repository. That copy is validated, and nothing is restored.
+        type: str
+        default: ''
+  position:
+    short_description: Read this member's last commit before a restore
+    description:
+      - Registers C(__pgbackrest_wal.position). A running primary also archives its current WAL segment.
+    options:
+      pgbackrest_stanza: *pgbackrest_stanza
+      pgbackrest_postgresql_data_directory: *pgbackrest_postgresql_data_directory
+      pgbackrest_postgresql_superuser: *pgbackrest_postgresql_superuser

@@ -9,7 +9,13 @@
     data_directory: "{{ __pgbackrest_data_directory }}"
     target_time: "{{ pgbackrest_restore_target_time }}"
     set: "{{ pgbackrest_restore_set }}"
-    plan_only: "{{ pgbackrest_restore_plan_only }}"
+    target_timeline: "{{ pgbackrest_restore_target_timeline }}"
+    members: "{{ pgbackrest_restore_positions }}"
+    accept_data_loss: "{{ pgbackrest_restore_accept_data_loss }}"
+    plan_only: "{{ pgbackrest_restore_plan_only | bool or pgbackrest_restore_repository_copy | length > 0 }}"
+  environment: >-
+    {{ {'PGBACKREST_CONFIG': __pgbackrest_repository_config or __pgbackrest_configuration_file, 'PGBACKREST_REPO1_PATH': pgbackrest_restore_repository_copy}
+       if pgbackrest_restore_repository_copy else {} }}
   register: __pgbackrest_restored
 
 - name: Print the selected backup and the recovery target
@@ -17,6 +23,7 @@
     msg: >-
       Selected backup {{ __pgbackrest_restored.backup.label }}, which finished at
       {{ '%Y-%m-%d %H:%M:%S UTC' | strftime(__pgbackrest_restored.backup.stop, utc=true) }}. WAL will be replayed up to
-      {{ __pgbackrest_restored.target or 'the end of the archive' }}.
+      {{ __pgbackrest_restored.target or 'the end of the archive' }} (timeline: {{ __pgbackrest_restored.timeline }}).
+      {{ 'Accepted data loss: ' ~ __pgbackrest_restored.data_loss if __pgbackrest_restored.data_loss else '' }}
       {{ 'The backup is on ' ~ __pgbackrest_restored.backup.repository_host ~ '.' if __pgbackrest_restored.repositories else '' }}
       {% for host, why in __pgbackrest_restored.unreadable.items() %}The repository on {{ host }} cannot be read: {{ why }} {% endfor %}
