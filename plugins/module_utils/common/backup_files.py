@@ -128,6 +128,7 @@ def take(
         flush(partial)
         with open(final + ABOUT, "w", encoding="utf-8") as handle:
             json.dump(content, handle, indent=2)
+        flush(final + ABOUT)
         os.rename(partial, final)
         flush(directory)
     finally:
