@@ -9,21 +9,9 @@
 #   -e restore_target_time='2026-11-24 14:30:00+00:00'    point-in-time recovery; by default all archived WAL is replayed
 #   -e restore_set=LABEL -e restore_target_timeline=N     the backup to start from, and the timeline to follow
 #   -e restore_host=postgresql-2                          the member to restore on; by default the first. The others are cloned from it
-- name: Validate the restore options
-  hosts: localhost
-  connection: local
-  gather_facts: false
-  vars:
-    __restorable: "{{ groups | sutazai.platform.roles_with('restore', '') | map(attribute='role') | list }}"
-    __components: "{{ groups | sutazai.platform.roles_with('backup', '') | selectattr('role', 'in', __restorable) | map(attribute='backup_name') | list }}"
-  tasks:
-    - name: Validate restore_component
-      ansible.builtin.assert:
-        that: restore_component | default('') in __components
-        quiet: true
-        fail_msg: >-
-          restore_component is {{ "'" ~ restore_component ~ "'" if restore_component is defined else 'not set' }}. Set it to one of
-          {{ __components | join(', ') }}, for example with -e restore_component=redis. Nothing was restored.
+#   -e restore_accept_data_loss=true                      restore although the WAL archive has a gap or ends too early
+- name: Validate the restore options and the controller's keys
+  ansible.builtin.import_playbook: parts/restore/options.yml
 
 - name: Restore a component other than PostgreSQL
   ansible.builtin.import_playbook: parts/restore.yml

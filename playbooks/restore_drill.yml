@@ -3,6 +3,9 @@
 # The live data is not touched. See docs/offsite-backups.md.
 #   -e drill_component=redis      consul, rabbitmq, redis, postgresql, chroma, neo4j, controller or all (the default)
 #   -e drill_report_file=FILE     also write the results to this file on the controller, as JSON
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Run the restore drill
   hosts: all
   become: true

@@ -1,4 +1,8 @@
 ---
 # Same as playbooks/restore.yml -e restore_component=postgresql. Only in a checkout: if installed, this folder would hide sutazai.platform.restore.
+- name: Validate the restore options and the controller's keys
+  ansible.builtin.import_playbook: ../parts/restore/options.yml
+  vars: {__restore_only: postgresql}
+
 - name: Restore PostgreSQL
   ansible.builtin.import_playbook: ../parts/restore/postgresql.yml

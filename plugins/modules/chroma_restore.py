@@ -55,11 +55,28 @@ record_count:
 """
 
 import gzip
+import json
+import os
 import zlib
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.sutazai.platform.plugins.module_utils.chroma import contents
+
+
+def validate(path: str) -> None:
+    """Reads the whole file, which also verifies gzip's checksum."""
+    try:
+        with gzip.open(path, "rt", encoding="utf-8") as lines:
+            for part in map(json.loads, lines):
+                if not isinstance(part, dict) or not part.keys() & {"collection", "deleted", "records"}:
+                    raise ValueError("a line is neither a collection nor its records")
+        if not os.path.getsize(path):
+            raise ValueError("the file is empty")
+    except (OSError, ValueError, EOFError, zlib.error) as problem:
+        raise contents.Problem(
+            f"Nothing was changed, because {path} is not a valid backup: {problem}. Choose another backup."
+        ) from problem
 
 
 def run(module: AnsibleModule) -> dict[str, Any]:
@@ -73,12 +90,10 @@ def run(module: AnsibleModule) -> dict[str, Any]:
             "restore, add -e restore_replace_data=true."
         )
     found = {"collection_count": 0, "record_count": 0}
+    if path:
+        validate(path)
     if path and not module.check_mode:
         with gzip.open(path, "rt", encoding="utf-8") as lines:
-            # A damaged file fails its checksum here, before any change.
-            while lines.read(2**20):
-                pass
-            lines.seek(0)
             server.ask("POST", "/collections", {"name": marker, "get_or_create": True})
             for name in there:
                 server.ask("DELETE", f"/collections/{name}")

@@ -25,6 +25,10 @@ options:
     description: Whether to overwrite existing data in the cluster.
     type: bool
     default: false
+  accept_other_token:
+    description: Whether to restore a snapshot that does not contain O(token). The token is invalid afterwards, so the module still fails.
+    type: bool
+    default: false
   binary:
     description: Path of the Consul binary, which is used to verify the snapshot.
     type: path
@@ -63,6 +67,7 @@ keys_after:
   type: int
 """
 
+import gzip
 import json
 import os
 
@@ -85,6 +90,15 @@ def inspect(module: AnsibleModule) -> str:
     if code != 0:
         module.fail_json(msg=f"{path} is not a valid Consul snapshot: {error.strip() or out.strip()}")
     return consul_snapshot.summary(consul_snapshot.kinds(json.loads(out)))
+
+
+def contains(path: str, token: bytes) -> bool:
+    """A snapshot is a compressed archive that has each token's secret as plain text."""
+    with gzip.open(path) as archive:
+        window = b""
+        while token not in window and (chunk := archive.read(2**20)):
+            window = window[-len(token) :] + chunk
+    return token in window
 
 
 def read(api: ConsulApi, path: str, what: str, seconds: float = 15) -> list:
@@ -131,6 +145,7 @@ def main() -> None:
             "token": {"type": "str", "required": True, "no_log": True},
             "path": {"type": "path", "required": True},
             "replace_data": {"type": "bool", "default": False},
+            "accept_other_token": {"type": "bool", "default": False},
             "binary": {"type": "path", "default": "/usr/local/bin/consul"},
             "wait_seconds": {"type": "int", "default": 60},
         },
@@ -146,6 +161,14 @@ def main() -> None:
             module.fail_json(
                 msg=f"{why} The snapshot holds {result['snapshot']}.",
                 **{**result, "changed": False},
+            )
+        if not module.params["accept_other_token"] and not contains(
+            module.params["path"], module.params["token"].encode()
+        ):
+            module.fail_json(
+                msg="Nothing was restored, because the snapshot does not contain the current management token. Choose "
+                "a newer snapshot. If you have the token from the time of this snapshot, add "
+                "-e consul_restore_accept_other_token=true, and then put that token into the inventory."
             )
         if not module.check_mode:
             restore(module, api)

@@ -196,11 +196,6 @@ def copy(
     """(keys that were copied, keys that expired meanwhile)."""
     owner_of = owners(connections)
     databases = key_counts(source.execute_command("INFO", "keyspace").decode())
-    if databases.keys() - {0} and not only_master(connections):
-        raise redis_nodes.NodeError(
-            f"The snapshot has keys in the databases {', '.join(map(str, databases))}, "
-            "but a Redis Cluster has only database 0. Restore this snapshot into Redis in Sentinel mode."
-        )
     functions = source.execute_command("FUNCTION", "DUMP")
     if source.execute_command("FUNCTION", "LIST"):
         for name in sorted(set(owner_of.values())):
@@ -259,6 +254,12 @@ def load(module: AnsibleModule, connections: redis_nodes.Connections) -> dict:
     if code != 0:
         module.fail_json(msg=f"{path} can't be loaded: {(error or out).strip()} Choose another backup.")
     owners(connections)
+    databases = re.findall(r"Selecting DB ID (\d+)", out)
+    if set(databases) - {"0"} and not only_master(connections):
+        module.fail_json(
+            msg=f"The snapshot has keys in the databases {', '.join(databases)}, "
+            "but a Redis Cluster has only database 0. Restore this snapshot into Redis in Sentinel mode."
+        )
     if module.check_mode:
         return {"changed": True, "key_count": 0, "expired_count": 0}
     with SecondServer(module, path) as source:

@@ -70,3 +70,19 @@ def test_all_agents_get_tokens_after_a_consul_restore(platform: Platform, playbo
     found = run(platform, playbook, restore_component="consul")
     assert found == ["consul main a", "consul main b", "consul main c", "consul restore a  False"]
     assert platform.noted()[0].startswith("consul restore")
+
+
+@pytest.mark.parametrize(
+    ("playbook", "option", "message"),
+    [
+        ("restore/redis", "-erestore_target_time=2026-11-24", "does not support restore_target_time"),
+        ("restore/redis", "--limit=c", "No selected host is in the group redis"),
+        ("restore/postgresql", "-erestore_from=20261124T220000Z", "does not support restore_from"),
+        ("restore/postgresql", "-erestore_host=c", "restore_host is 'c'"),
+    ],
+)
+def test_a_wrong_option_restores_nothing(platform: Platform, playbook: str, option: str, message: str) -> None:
+    platform.playbook = platform.collection / f"playbooks/{playbook}.yml"
+    done = platform.run(None, option)
+    assert done.returncode and message in done.stdout, done.stdout + done.stderr
+    assert platform.noted() == []

@@ -262,14 +262,10 @@ def test_a_snapshot_with_another_management_token_says_so(agent, tmp_path):
     (tmp_path / "other").mkdir()
     with running(tmp_path / "other") as address:
         assert run("consul_cluster", url=address, token=other, bootstrap=True)["bootstrapped"]
-        result = run(
-            "consul_snapshot_restore",
-            url=address,
-            token=other,
-            path=take_backup(agent, TOKEN, tmp_path / "backups"),
-            binary=BINARY,
-            replace_data=True,
-        )
+        path = take_backup(agent, TOKEN, tmp_path / "backups")
+        wanted = {"url": address, "token": other, "path": path, "binary": BINARY, "replace_data": True}
+        assert "Nothing was restored" in run("consul_snapshot_restore", **wanted)["msg"]
+        result = run("consul_snapshot_restore", accept_other_token=True, **wanted)
         assert result["failed"]
         assert "does not contain the current management token" in result["msg"]
         # With the one of that time it is a cluster like the other.

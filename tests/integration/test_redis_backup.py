@@ -191,6 +191,9 @@ def test_what_cannot_be_restored_is_named(servers, tmp_path):
     assert "broken.rdb can't be loaded" in broken["msg"]
     huge = servers.run("redis_restore", path=str(tmp_path / "broken.rdb"), memory_bytes=1 << 50)
     assert "MiB of memory in addition to the running Redis" in huge["msg"]
+    # One key in database 3, without a checksum. The role runs this check before it deletes the cluster's keys.
+    (tmp_path / "other.rdb").write_bytes(b"REDIS0009\xfe\x03\x00\x01k\x01v\xff" + bytes(8))
+    assert "has only database 0" in servers.run("redis_restore", check=True, path=str(tmp_path / "other.rdb"))["msg"]
 
 
 def test_with_sentinels_the_master_gets_every_database_back(replicated):

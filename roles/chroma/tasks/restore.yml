@@ -61,12 +61,19 @@
         mode: "0600"
       when: __chroma_restore_upload
 
-    - name: Load the backup into Chroma
-      sutazai.platform.chroma_restore:
+    - name: Check the backups of all shards before one is replaced
+      sutazai.platform.chroma_restore: &load
         path: "{{ __chroma_restore_staging if __chroma_restore_upload else __chroma_restore.path }}"
         port: "{{ __chroma_local_port }}"
         replace_data: "{{ chroma_restore_replace_data }}"
+      check_mode: true
+      changed_when: false # only reads
+      when: not (__chroma_restore_upload and ansible_check_mode)
+
+    - name: Load the backup into Chroma
+      sutazai.platform.chroma_restore: *load
       register: __chroma_restored
+      when: not (__chroma_restore_upload and ansible_check_mode) and not __chroma_restore_check_only | default(false)
   always:
     - name: Delete the temporary copy of the backup
       sutazai.platform.files:
@@ -77,4 +84,5 @@
 - name: Print the restored backup
   ansible.builtin.debug:
     msg: >-
-      Restored {{ __chroma_restore.name }}: {{ __chroma_restored.collection_count }} collections with {{ __chroma_restored.record_count }} records
+      {{ 'Selected ' ~ __chroma_restore.name if __chroma_restored is skipped or ansible_check_mode else
+         'Restored %s: %s collections with %s records' % (__chroma_restore.name, __chroma_restored.collection_count, __chroma_restored.record_count) }}

@@ -34,10 +34,24 @@
         remote_src: "{{ not __neo4j_restore_upload }}"
         owner: "{{ __neo4j_user }}"
 
+    - name: Find the dumps in the Neo4j backup
+      ansible.builtin.find:
+        paths: "{{ __neo4j_restore_staging }}"
+        patterns: [neo4j.dump, system.dump, neo4j-*.backup, system-*.backup]
+        size: "1"
+      register: __neo4j_dumps
+
+    - name: Fail if the Neo4j backup lacks a database
+      ansible.builtin.assert:
+        that: __neo4j_dumps.files | map(attribute='path') | map('basename') | map('regex_search', '^(?:neo4j|system)') | unique | length == 2
+        quiet: true
+        fail_msg: Nothing was restored, because {{ __neo4j_restore.name }} lacks the database neo4j or system. Choose another backup.
+
     - name: Load the backup and replace the data directory
       ansible.builtin.command:
         argv: "{{ ([__neo4j_standby, 'pause'] if __neo4j_paired else []) + ['/bin/sh', '-euc', lookup('sutazai.platform.template', 'restore.sh.j2')] }}"
       changed_when: true
+      when: not __neo4j_restore_check_only | default(false)
   always:
     - name: Delete the extracted backup
       ansible.builtin.file:

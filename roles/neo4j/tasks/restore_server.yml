@@ -27,7 +27,7 @@
 
 - name: Verify that Neo4j is running
   ansible.builtin.include_tasks: verify.yml
-  when: not neo4j_restore_replace_data
+  when: not neo4j_restore_replace_data | bool
 
 - name: Count the nodes in the existing graph
   ansible.builtin.uri:
@@ -43,7 +43,7 @@
   register: __neo4j_there
   check_mode: false
   no_log: true
-  when: not neo4j_restore_replace_data
+  when: not neo4j_restore_replace_data | bool
 
 - name: Fail if the restore would overwrite existing data
   ansible.builtin.assert:
@@ -52,15 +52,16 @@
     fail_msg: >-
       Nothing was restored, because Neo4j on {{ inventory_hostname }} contains {{ __neo4j_there.json.results[0].data[0].row[0] }} nodes. To replace
       them with {{ __neo4j_restore.name }}, add -e restore_replace_data=true.
-  when: not neo4j_restore_replace_data
+  when: not neo4j_restore_replace_data | bool
 
 - name: Restore the Neo4j backup
   ansible.builtin.include_tasks: load.yml
 
 - name: Wait until Neo4j responds and set the password
   ansible.builtin.include_tasks: password.yml
-  when: not ansible_check_mode
+  when: not ansible_check_mode and not __neo4j_restore_check_only | default(false)
 
 - name: Print the restored backup
   ansible.builtin.debug:
     msg: Restored {{ __neo4j_restore.name }}, created by Neo4j {{ __neo4j_restore.about.version | default('unknown') }}
+  when: not __neo4j_restore_check_only | default(false)

@@ -55,6 +55,7 @@
         replace_data: "{{ rabbitmq_restore_replace_data }}"
       delegate_to: "{{ __rabbitmq_restore.host }}"
       run_once: true
+      check_mode: "{{ ansible_check_mode or __rabbitmq_restore_check_only | default(false) }}"
       register: __rabbitmq_restored
   always:
     - name: Remove the uploaded backup
@@ -77,7 +78,8 @@
         bootstrap: true
         users: "{{ [__rabbitmq_administrator] }}"
       run_once: true
-      when: __rabbitmq_restored is defined
+      when: __rabbitmq_restored is defined and not __rabbitmq_restore_check_only | default(false)
 
 - name: Verify the RabbitMQ cluster health and topology
   ansible.builtin.include_tasks: verify.yml
+  when: not __rabbitmq_restore_check_only | default(false)

@@ -1,6 +1,14 @@
 ---
 # Keys are copied into the running cluster, from a second server that has loaded the backup. So there is no append-only file that could
 # overrule a snapshot, and no node is stopped.
+- name: Fail unless the restore runs on all Redis nodes
+  ansible.builtin.assert:
+    that: redis_members | difference(ansible_play_hosts) | length == 0
+    quiet: true
+    fail_msg: >-
+      Nothing was restored, because this run lacks {{ redis_members | difference(ansible_play_hosts) | join(', ') }}. A restore deletes the keys
+      of all nodes. Remove --limit, or replace a lost node first.
+
 - name: Select the Redis backups to restore
   ansible.builtin.include_tasks: restore_choose.yml
 
@@ -18,6 +26,7 @@
   changed_when: false # it only looks
 
 - name: Restore the Redis backups
+  any_errors_fatal: true
   block:
     - name: Upload the backups from the controller
       when: __redis_restore_upload and not ansible_check_mode
@@ -59,24 +68,27 @@
       changed_when: false # it only looks
       when: not (__redis_restore_upload and ansible_check_mode)
 
-    # Half of the data is no backup. After an interruption they stay stopped, so that the newest remain whole ones.
-    - name: Pause scheduled backups during the restore
-      sutazai.platform.clustered_service:
-        name: "{{ item }}"
-        state: stopped
-      loop: [redis-backup.timer, redis-backup.service]
+    - name: Replace the Redis keys
+      when: not __redis_restore_check_only | default(false)
+      block:
+        # Half of the data is no backup. After an interruption they stay stopped, so that the newest remain whole ones.
+        - name: Pause scheduled backups during the restore
+          sutazai.platform.clustered_service:
+            name: "{{ item }}"
+            state: stopped
+          loop: [redis-backup.timer, redis-backup.service]
 
-    # From here on until the end keys are missing. An interrupted restore begins again.
-    - name: Delete all existing Redis keys
-      sutazai.platform.redis_restore: *cluster
-      run_once: true
+        # From here on until the end keys are missing. An interrupted restore begins again.
+        - name: Delete all existing Redis keys
+          sutazai.platform.redis_restore: *cluster
+          run_once: true
 
-    - name: Load the backups, one node at a time
-      sutazai.platform.redis_restore: *load
-      loop: "{{ __redis_restore_mine }}"
-      loop_control: *each
-      throttle: 1
-      when: not (__redis_restore_upload and ansible_check_mode)
+        - name: Load the backups, one node at a time
+          sutazai.platform.redis_restore: *load
+          loop: "{{ __redis_restore_mine }}"
+          loop_control: *each
+          throttle: 1
+          when: not (__redis_restore_upload and ansible_check_mode)
   always:
     - name: Remove the uploaded backups
       sutazai.platform.files:
@@ -87,6 +99,8 @@
 - name: Resume scheduled backups
   sutazai.platform.clustered_service:
     name: redis-backup.timer
+  when: not __redis_restore_check_only | default(false)
 
 - name: Wait until the cluster is healthy
   ansible.builtin.include_tasks: verify.yml
+  when: not __redis_restore_check_only | default(false)

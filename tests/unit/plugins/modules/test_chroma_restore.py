@@ -143,3 +143,14 @@ def test_a_shard_waits_for_a_complete_restore_and_takes_no_backup_until_then(chr
     assert "the shard is waiting for a restore" in take().stderr
     assert restore(capsys, path=str(backup), port=chroma)["record_count"] == 500
     assert held(server) == before
+
+
+@pytest.mark.parametrize(
+    "content", [b"", gzip.compress(b"text", mtime=0), gzip.compress(b"{}", mtime=0)], ids=["empty", "text", "json"]
+)
+def test_a_file_that_is_no_backup_deletes_nothing(chroma, capsys, tmp_path, content):
+    server, path = filled(chroma), tmp_path / "other.gz"
+    path.write_bytes(content)
+    for check in (True, False):
+        assert "is not a valid backup" in restore(capsys, check, path=str(path), port=chroma, replace_data=True)["msg"]
+    assert len(server.collections()) == 2
