@@ -1,6 +1,6 @@
 ---
 # Installs the platform on new hosts and restores all data from the bucket. Run restore_inventory.yml first. See docs/offsite-backups.md.
-# The new hosts upload nothing before their data is restored. restore_from and restore_skip work as in restore_from_bucket.yml.
+# The new hosts upload nothing before their data is restored. The options of restore_from_bucket.yml apply.
 - name: Validate the options of the rebuild
   ansible.builtin.import_playbook: parts/offsite/validate.yml
   vars: &everything {restore_component: all, restore_replace_data: true}
@@ -23,8 +23,8 @@
       ansible.builtin.assert:
         that: __rebuild_host.found_paths | length == 0 or __begun in __rebuild_host.found_paths
         fail_msg: >-
-          Nothing was changed, because {{ inventory_hostname }} already runs a platform. Use new hosts. To finish a rebuild that was interrupted after
-          the installation, run the playbook restore_from_bucket with -e restore_component=all -e restore_replace_data=true.
+          Nothing was changed, because {{ inventory_hostname }} already runs a platform. Use new hosts. To finish a rebuild that has not printed
+          "The data is restored", run the playbook restore_from_bucket with -e restore_component=all -e restore_replace_data=true. Then run site.
         quiet: true
     - name: Restore the state directory on the controller
       ansible.builtin.include_role:
@@ -32,59 +32,48 @@
         tasks_from: controller
         apply: {run_once: true}
       vars: {offsite_controller_command: fetch-state}
-    - name: Mark this host as part of a rebuild
-      sutazai.platform.files:
-        files: [{path: "{{ __begun }}", state: directory, mode: "0700"}]
 
-# Consul is restored before the other services are installed, because its snapshot replaces all tokens.
-- name: Check the inventory and the hosts
-  ansible.builtin.import_playbook: preflight.yml
-  vars: &connection {ansible_pipelining: true}
-- name: Prepare every host
-  ansible.builtin.import_playbook: base.yml
-  vars: *connection
-- name: Configure the firewall
-  ansible.builtin.import_playbook: firewall.yml
-  vars: *connection
-- name: Deploy Consul
-  ansible.builtin.import_playbook: discovery.yml
-  vars: *connection
-- name: Download Consul's snapshot
-  ansible.builtin.import_playbook: parts/offsite/fetch.yml
-  vars:
-    <<: *markers
-    __fetch_stores: "{{ [] if __rebuild_consul_marker in __rebuild_host.found_paths else ['consul'] }}"
-- name: Restore Consul
-  ansible.builtin.import_playbook: parts/offsite/restore.yml
-  vars: {__store: consul}
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
 
-- name: Remove the lost hosts from Consul
-  hosts: "{{ 'offsite_fetched_consul' | sutazai.platform.existing_groups(groups) }}"
+- name: Record that the rebuild has started
+  hosts: all
   become: true
   gather_facts: false
   any_errors_fatal: true
   vars: *markers
   tasks:
-    - name: Remove the lost hosts' nodes and locks
-      ansible.builtin.include_role:
-        name: sutazai.platform.offsite
-        tasks_from: forget_hosts
-      vars:
-        __member: "{{ hostvars[groups['postgresql'] | default([]) | first | default(inventory_hostname)] }}"
-        offsite_postgresql_stanza: "{{ __member.patroni_scope | default(__member.platform_postgresql_scope) | default('postgresql') }}"
-      when: inventory_hostname == ansible_play_hosts | first
-    - name: Record that Consul is restored
+    - name: Mark this host as part of a rebuild
       sutazai.platform.files:
-        files: [{path: "{{ __rebuild_consul_marker }}", content: "An interrupted rebuild does not restore Consul again."}]
+        files: [{path: "{{ __begun }}", state: directory, mode: "0700"}]
 
-- name: Reissue the agents' tokens, which preflight needs
-  ansible.builtin.import_playbook: discovery.yml
+# Only the stores are installed before the restore. So no client sees an empty store, and the restore needs no image.
+- name: Check the inventory and the hosts
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {ansible_pipelining: true, __preflight_stores_only: true}
+- name: Prepare every host
+  ansible.builtin.import_playbook: base.yml
+  vars: &connection {ansible_pipelining: true}
+- name: Configure the firewall
+  ansible.builtin.import_playbook: firewall.yml
   vars: *connection
-- name: Install the platform
-  ansible.builtin.import_playbook: site.yml
-  vars: {__offsite_later: true, platform_smoke_test: false}
+- name: Deploy and restore Consul
+  ansible.builtin.import_playbook: parts/offsite/rebuild_consul.yml
+  vars: {<<: [*connection, *markers]}
+- name: Deploy RabbitMQ
+  ansible.builtin.import_playbook: messaging.yml
+  vars: *connection
+- name: Deploy Redis
+  ansible.builtin.import_playbook: cache.yml
+  vars: *connection
+- name: Deploy PostgreSQL
+  ansible.builtin.import_playbook: database.yml
+  vars: *connection
+- name: Deploy Chroma, Qdrant and Neo4j
+  ansible.builtin.import_playbook: memory.yml
+  vars: *connection
 
-- name: Record that the platform is installed
+- name: Record that the stores are installed
   hosts: all
   become: true
   gather_facts: false
@@ -98,9 +87,13 @@
 
 - name: Restore the other stores
   ansible.builtin.import_playbook: restore_from_bucket.yml
-  vars: *everything
+  vars: {<<: *everything, __offsite_before_site: true}
+- name: List the data that was not restored
+  ansible.builtin.import_playbook: parts/offsite/report.yml
+  vars: {__heading: "The data is restored. If a later step fails, fix the cause and run site."}
 
-- name: Run the smoke test
-  ansible.builtin.import_playbook: smoke_test.yml
-  vars:
-    __smoke_test_wanted: "{{ platform_smoke_test | default(false) | bool }}"
+- name: Install the rest of the platform and start the applications
+  ansible.builtin.import_playbook: site.yml
+- name: Repeat the list at the end of the output
+  ansible.builtin.import_playbook: parts/offsite/report.yml
+  vars: {__heading: The platform is rebuilt.}

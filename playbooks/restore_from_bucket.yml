@@ -1,37 +1,36 @@
 ---
-# Replaces the data of running stores with the newest backups in the bucket. rebuild.yml ends with this playbook. See docs/offsite-backups.md.
+# Replaces the data of running stores with the newest backups in the bucket. rebuild.yml uses this playbook. See docs/offsite-backups.md.
 #   -e restore_replace_data=true          required
 #   -e restore_component=chroma           required: rabbitmq, redis, postgresql, chroma, neo4j or all. Only rebuild.yml restores Consul
 #   -e restore_from=20261124T220000Z      ignore newer backups
 #   -e restore_skip=neo4j,redis/node-1    stores not to restore, and repositories not to read
+#   -e restore_accept_data_loss=true      restore PostgreSQL although its WAL in the bucket has a gap, or is older than the members' data
 - name: Validate the options of the restore from the bucket
   ansible.builtin.import_playbook: parts/offsite/validate.yml
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
 
-- name: Stop PostgreSQL and its backups before the repositories are replaced
-  ansible.builtin.import_playbook: parts/offsite/postgresql_stop.yml
-  vars: &selection
-    __fetch_stores: "{{ ['rabbitmq', 'redis', 'postgresql', 'chroma', 'neo4j'] if restore_component == 'all' else [restore_component] }}"
-
+# No store is stopped or changed until the backups of all stores are downloaded and valid.
 - name: Download the backups
   ansible.builtin.import_playbook: parts/offsite/fetch.yml
-  vars: *selection
+  vars:
+    __fetch_stores: "{{ ['rabbitmq', 'redis', 'postgresql', 'chroma', 'neo4j'] if restore_component == 'all' else [restore_component] }}"
+- name: Validate the backups of the stores other than PostgreSQL
+  ansible.builtin.import_playbook: parts/offsite/restore_stores.yml
+  vars: {__restore_check_only: true}
+- name: Validate the downloaded pgBackRest repositories
+  ansible.builtin.import_playbook: parts/restore/postgresql_check.yml
+  vars: {__restore_downloads: true}
+  when: "'offsite_fetched_postgresql' in groups"
 
+- name: Stop PostgreSQL and replace its repositories
+  ansible.builtin.import_playbook: parts/offsite/postgresql_stop.yml
 - name: Restore PostgreSQL
   ansible.builtin.import_playbook: parts/restore/postgresql.yml
   vars: {pgbackrest_max_age_hours: 0, ansible_pipelining: true} # the backups are as old as the outage
   when: "'offsite_fetched_postgresql' in groups"
-- name: Restore RabbitMQ
-  ansible.builtin.import_playbook: parts/offsite/restore.yml
-  vars: {__store: rabbitmq}
-- name: Restore Redis
-  ansible.builtin.import_playbook: parts/offsite/restore.yml
-  vars: {__store: redis}
-- name: Restore Chroma
-  ansible.builtin.import_playbook: parts/offsite/restore.yml
-  vars: {__store: chroma}
-- name: Restore Neo4j
-  ansible.builtin.import_playbook: parts/offsite/restore.yml
-  vars: {__store: neo4j}
+- name: Restore the other stores
+  ansible.builtin.import_playbook: parts/offsite/restore_stores.yml
 
 # The newest local backups may be those of the empty stores, and must not be uploaded.
 - name: Back up the restored stores other than PostgreSQL

@@ -162,7 +162,10 @@ def test_postgresql_is_recovered_with_its_wal_on_a_new_host(bucket: Bucket) -> N
 
         new = Host(bucket, "postgresql", "postgresql", inventory_hostname="node-2", **settings)
         (new.backups / "backup").mkdir()  # of the new, empty cluster
-        assert (Path(new.run("fetch")["about"]["replaced"]) / "backup").is_dir()
+        assert any(Path(new.run("--stage", "fetch")["about"]["staged"]).glob(f"archive/{STANZA}/*/*/{segment}-*"))
+        assert not any((new.backups / "backup").iterdir())
+        assert (Path(new.run("activate")["replaced"]) / "backup").is_dir()
+        assert "no complete download" in new.run("activate", fails=True)["problem"]
         (copy,) = new.backups.glob(f"archive/{STANZA}/*/*/{segment}-*")
         original = host.backups / copy.relative_to(new.backups)
         assert copy.read_bytes() == original.read_bytes()

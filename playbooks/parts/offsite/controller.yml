@@ -12,5 +12,5 @@
         name: sutazai.platform.offsite
         tasks_from: controller
         apply: {tags: offsite}
-      when: platform_backup_bucket | default('') | length > 0 and not __offsite_later | default(false)
+      when: platform_backup_bucket | default('') | length > 0
       tags: offsite

@@ -31,6 +31,7 @@
         tasks_from: fetch
       vars:
         offsite_stores: "{{ __here }}"
+        offsite_fetch_stage: true
         offsite_fetch_until: "{{ restore_from | default('') }}"
         offsite_fetch_skip: "{{ restore_skip | default('') }}"
 

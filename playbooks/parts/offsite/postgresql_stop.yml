@@ -1,6 +1,6 @@
 ---
-# Nothing may write to the pgBackRest repositories while fetch.yml replaces them.
-- name: Stop PostgreSQL and its backups
+# Nothing may write to the pgBackRest repositories while the downloads replace them.
+- name: Stop PostgreSQL and replace its repositories
   hosts: "{{ 'postgresql:backup' | sutazai.platform.existing_groups(groups) if groups['backup'] | default([]) else [] }}"
   become: true
   gather_subset: [min, network, hardware, virtual]
@@ -8,7 +8,7 @@
   vars_files: [vars/pgbackrest.yml]
   tasks:
     - name: Stop PostgreSQL if it is to be restored
-      when: "'postgresql' in __fetch_stores | default([]) and 'postgresql' not in (restore_skip | default('')).split(',')"
+      when: "'offsite_fetched_postgresql' in groups"
       block:
         - name: Stop the backups on this repository host
           ansible.builtin.include_role:
@@ -23,3 +23,8 @@
             name: sutazai.platform.patroni
             tasks_from: stop
           when: "'postgresql' in group_names"
+        - name: Activate the downloaded repository
+          ansible.builtin.include_role:
+            name: sutazai.platform.offsite
+            tasks_from: activate
+          when: "'backup' in group_names"

@@ -26,6 +26,10 @@
       - holds: >-
           {{ (restore_skip | default('')).split(',') | select | map('split', '/') | map('first') | difference(__stores + ['consul']) | length == 0 }}
         otherwise: restore_skip is '{{ restore_skip | default('') }}'. Set it to stores and repositories, such as neo4j,redis/node-1.
+      - holds: "{{ (restore_skip | default('')).split(',') | select('search', '/') | map('split', '/') | map('last') | reject('in', groups.all) | list == [] }}"
+        otherwise: restore_skip is '{{ restore_skip | default('') }}'. After each slash, name a host of the inventory.
+      - holds: "{{ restore_component | default('') in ['all', 'postgresql'] or not restore_target_time | default('') }}"
+        otherwise: restore_target_time applies only to PostgreSQL. Select the backup with restore_from.
       - holds: "{{ ansible_limit is not defined or restore_component | default('') in ['chroma', 'neo4j'] }}"
         otherwise: --limit works only for Chroma and Neo4j, because the other stores are restored on all of their hosts. Remove the option.
       - holds: "{{ not ansible_check_mode }}"

@@ -25,4 +25,5 @@ offsite_controller_target: "{{ offsite_state_directory }}"
 offsite_stores: [consul, rabbitmq, redis, postgresql, chroma, neo4j]
 offsite_fetch_until: ""
 offsite_fetch_skip: ""
+offsite_fetch_stage: false
 offsite_consul_token: "{{ platform_consul_management_token | default('') }}"

@@ -177,6 +177,15 @@ argument_specs:
         description: Repositories to ignore, such as C(redis/node-1), separated by commas.
         type: str
         default: ""
+      offsite_fetch_stage:
+        description: Whether to keep the existing pgBackRest repository in use until the entry point C(activate) runs.
+        type: bool
+        default: false
+  activate:
+    short_description: Replace the pgBackRest repository with the download
+    description:
+      - Completes a C(fetch) with C(offsite_fetch_stage). PostgreSQL and its backups must be stopped.
+    options: {}
   stop_postgresql_backups:
     short_description: Stop pgBackRest before its repository is replaced
     description:

@@ -19,4 +19,4 @@
     quiet: true
   vars:
     __held: "{{ __offsite_claim.stdout | from_json | dict2items | selectattr('value.claim', 'equalto', 'held') | map(attribute='key') | list }}"
-  when: not ansible_check_mode
+  when: not ansible_check_mode and not __offsite_before_site | default(false) # a rebuild fails here only after it has installed everything

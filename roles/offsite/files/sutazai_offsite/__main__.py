@@ -11,7 +11,7 @@ from typing import Any
 from . import controller, metrics
 from .drill import drill
 from .restic import Problem, Settings
-from .stores import Store, stores
+from .stores import PostgreSQL, Store, stores
 
 
 def parser() -> argparse.ArgumentParser:
@@ -20,8 +20,9 @@ def parser() -> argparse.ArgumentParser:
     made.add_argument("--take-over", default="", help="stores whose existing repository this host may write to")
     made.add_argument("--until", default="", help="fetch: ignore backups after this time, such as 20261124T220000Z")
     made.add_argument("--skip", default="", help="fetch: repositories to ignore, such as redis/node-1")
+    made.add_argument("--stage", action="store_true", help="fetch: keep the pgBackRest repository until `activate`")
     made.add_argument("--target", type=Path, help="fetch of the controller's files: the directory to create")
-    made.add_argument("command", choices=("claim", "upload", "drill", "find", "fetch", "fetch-state"))
+    made.add_argument("command", choices=("claim", "upload", "drill", "find", "fetch", "activate", "fetch-state"))
     made.add_argument("stores", nargs="*", help="by default, all stores of this host")
     return made
 
@@ -33,6 +34,9 @@ def on_store(store: Store, arguments: argparse.Namespace) -> dict[str, Any]:
         return store.upload()
     if arguments.command == "drill":
         return drill(store)
+    if arguments.command == "activate":
+        with store.lock("upload"):
+            return store.activate() if isinstance(store, PostgreSQL) else {}
     if arguments.command == "find":
         if not (found := store.find(arguments.until, arguments.skip.split(","))):
             raise Problem(
@@ -53,7 +57,7 @@ def on_controller(settings: Settings, arguments: argparse.Namespace) -> dict[str
 def main() -> int:
     arguments = parser().parse_args()
     text = sys.stdin.read() if arguments.settings == "-" else Path(arguments.settings).read_text(encoding="utf-8")
-    settings = {**json.loads(text), "take_over": arguments.take_over.split(",")}
+    settings = {**json.loads(text), "take_over": arguments.take_over.split(","), "stage": arguments.stage}
     known = {store.name: store for store in stores(settings)}
     results = {}
     for name in arguments.stores or known:

@@ -13,12 +13,10 @@ from pathlib import Path
 from typing import Any
 
 from .restic import Problem, Repository, Snapshot, last_lines
-from .stores import Store, hand_over
+from .stores import Store, hand_over, spare_bytes
 
 #: The temporary server has no network, and its processes end with the drill.
 ISOLATED = ("unshare", "--net", "--ipc", "--pid", "--fork", "--kill-child", "--mount-proc")
-#: The share of the disk that must stay free, because the live stores may use the same disk.
-RESERVE = 0.1
 
 
 def drill(store: Store) -> dict[str, Any]:
@@ -35,7 +33,8 @@ def drill(store: Store) -> dict[str, Any]:
             if not snapshot:
                 raise Problem(f"{repository.url} has no readable backup. Run the playbook backup.")
             result |= {"backup": snapshot.backup, "snapshot": snapshot.id[:8]}
-            require_space(repository, snapshot, scratch)
+            if repository.size(snapshot) > spare_bytes(scratch):
+                raise no_space(scratch)
             repository.restore(snapshot, scratch / "backup")
             result["checked"] = load(store, snapshot, scratch)
             result |= {
@@ -56,17 +55,6 @@ def drill(store: Store) -> dict[str, Any]:
             shutil.rmtree(scratch, ignore_errors=True)
             store.record("drill", {**result, "time": time.time()})
     return result
-
-
-def require_space(repository: Repository, snapshot: Snapshot, scratch: Path) -> None:
-    needed = json.loads(repository.run("stats", "--json", "--no-lock", snapshot.id).splitlines()[-1])["total_size"]
-    if needed > spare_bytes(scratch):
-        raise no_space(scratch)
-
-
-def spare_bytes(path: Path) -> float:
-    disk = shutil.disk_usage(path)
-    return disk.free - min(RESERVE * disk.total, 5 * 2**30)
 
 
 def no_space(scratch: Path) -> Problem:

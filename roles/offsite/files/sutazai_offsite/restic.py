@@ -156,6 +156,9 @@ class Repository:
         if done.returncode:
             raise self.failure("backup", done)
 
+    def size(self, snapshot: Snapshot) -> int:
+        return int(json.loads(self.run("stats", "--json", "--no-lock", snapshot.id).splitlines()[-1])["total_size"])
+
     def restore(self, snapshot: Snapshot, target: Path) -> None:
         self.run("restore", "--no-lock", "--quiet", "--verify", f"--target={target}", snapshot.id)
 

@@ -21,6 +21,8 @@ from .restic import QUERY_SECONDS, Problem, Repository, Settings, Snapshot, owns
 STAMP = "%Y%m%dT%H%M%SZ"
 EXPIRE_EVERY_SECONDS = 86400
 PGBACKREST_FOLDERS = ("archive", "backup")
+#: The share of the disk that must stay free, because the live stores may use the same disk.
+RESERVE = 0.1
 
 
 def stamp(seconds: float) -> str:
@@ -29,6 +31,11 @@ def stamp(seconds: float) -> str:
 
 def seconds_of(text: str) -> int:
     return calendar.timegm(time.strptime(text, STAMP))
+
+
+def spare_bytes(path: Path) -> float:
+    disk = shutil.disk_usage(path)
+    return disk.free - min(RESERVE * disk.total, 5 * 2**30)
 
 
 def hand_over(path: Path, uid: int, gid: int) -> None:
@@ -130,6 +137,10 @@ class Store:
             if not (found := self.find(until, skipped)):
                 return {}
             repository, snapshot = found
+            if (needed := repository.size(snapshot)) > spare_bytes(self.directory):
+                raise Problem(
+                    f"{self.directory} has too little space for the download. Free {(needed >> 20) + 1} MiB above a reserve of 10 % or 5 GiB."
+                )
             with tempfile.TemporaryDirectory(dir=self.directory, prefix=".fetch-") as scratch:
                 repository.restore(snapshot, Path(scratch))
                 owner = self.directory.stat()
@@ -150,6 +161,14 @@ class PostgreSQL(Store):
     @property
     def catalog(self) -> str:
         return f"backup/{self.options['stanza']}/backup.info"
+
+    @property
+    def staged(self) -> Path:
+        return self.directory / "downloaded"
+
+    def fetch(self, until: str, skipped: list[str]) -> dict[str, Any]:
+        shutil.rmtree(self.staged, ignore_errors=True)  # of a restore that was rejected
+        return super().fetch(until, skipped)
 
     def newest(self) -> tuple[list[str], dict[str, object]] | None:
         stanza = self.options["stanza"]
@@ -183,11 +202,23 @@ class PostgreSQL(Store):
         return list(dict.fromkeys([self.settings["host"], *self.options["hosts"]]))
 
     def install(self, scratch: Path, snapshot: Snapshot) -> dict[str, Any]:
+        """With the setting `stage`, the live repository stays until the download is validated and activated."""
+        self.staged.mkdir(mode=0o700)
+        owner = self.directory.stat()
+        os.chown(self.staged, owner.st_uid, owner.st_gid)
+        for name in PGBACKREST_FOLDERS:
+            os.replace(scratch / name, self.staged / name)
+        return {"staged": str(self.staged)} if self.settings["stage"] else self.activate()
+
+    def activate(self) -> dict[str, Any]:
+        if not all((self.staged / name).is_dir() for name in PGBACKREST_FOLDERS):
+            raise Problem(f"{self.staged} has no complete download. Run the playbook restore_from_bucket again.")
         replaced = tempfile.mkdtemp(dir=self.directory, prefix=f"replaced-{stamp(time.time())}-")
         for name in PGBACKREST_FOLDERS:
             if (self.directory / name).exists():
                 shutil.move(self.directory / name, replaced)
-            os.replace(scratch / name, self.directory / name)
+            os.replace(self.staged / name, self.directory / name)
+        self.staged.rmdir()
         return {"replaced": replaced}
 
 
