@@ -1,5 +1,8 @@
 ---
 # Deploys Docker, the Swarm and the agents on the groups swarm_managers and agents. Needs RabbitMQ and Redis. Does nothing if the groups are empty.
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Install Docker and form the Swarm
   hosts: &nodes "{{ groups['swarm_managers'] | default([]) | union(groups['agents'] | default([])) }}"
   become: true

@@ -1,6 +1,9 @@
 ---
 # Deploys the services in the variable `applications`, with their stores, networks and proxies. Does nothing without that variable.
 # The edge's routes come from gateway.yml. See docs/applications.md.
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Find the hosts that serve applications
   hosts: "{{ ['swarm_managers', 'agents', 'application_redis', 'postgresql', 'rabbitmq'] | sutazai.platform.existing_groups(groups) }}"
   gather_facts: false

@@ -4,6 +4,9 @@
 #   -e backup_component=redis        consul, rabbitmq, redis, postgresql, chroma, neo4j or all (the default)
 #   -e backup_fetch_directory=DIR    also copy the backups, except PostgreSQL's, to the controller. They contain data, tokens and password hashes
 #   -e backup_type=full              for PostgreSQL: full, diff or incr (the default)
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Validate the backup options
   hosts: localhost
   connection: local

@@ -1,5 +1,8 @@
 ---
 # Prepares every host: base packages, system settings, name resolution and a certificate from the platform CA.
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Prepare every host
   hosts: all
   become: true

@@ -1,5 +1,8 @@
 ---
 # Deploys Redis on the group redis, and the Redis copier on the group redis_copier if that group has hosts.
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Install Redis and form the cluster
   hosts: redis
   become: true

@@ -1,5 +1,8 @@
 ---
 # Deploys PostgreSQL with Patroni and PgBouncer on the group postgresql, and pgBackRest if the group backup has hosts.
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Install PostgreSQL, Patroni and PgBouncer and form the cluster
   hosts: postgresql
   become: true

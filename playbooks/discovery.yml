@@ -1,6 +1,9 @@
 ---
 # Deploys Consul: servers on the group consul_servers, and a client agent on every other host. All hosts are set up in parallel.
 # To remove servers, use scale_discovery.yml.
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Install and configure Consul on every host
   hosts: "{{ groups['all'] | difference(groups['consul_servers_removed'] | default([])) }}"
   become: true

@@ -2,6 +2,9 @@
 # Takes a running host out of service so that it can be switched off. Leaders transfer leadership, requests and tasks finish, containers move to other
 # hosts, and then the services stop. They start again at the next boot or with site.yml. To install a new machine in its place, use replace_host.yml.
 #   -e drain_host=redis-3  required: the host's inventory name
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Validate the drain options
   hosts: localhost
   connection: local

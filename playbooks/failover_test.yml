@@ -4,6 +4,9 @@
 # To run several tests in sequence:
 #   -e '{"failover_tests": [{"component": "redis", "fault": "kill_process", "max_gap_seconds": 7}, ...]}'
 # The first play checks that faults are allowed before it connects to any host.
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Check that failover tests are allowed
   hosts: clients:consul_servers:rabbitmq:redis:postgresql
   gather_facts: false

@@ -1,6 +1,9 @@
 ---
 # Deploys the API gateways (group gateways; gateway_engine selects Kong or Envoy), the load balancers (group load_balancers) and, if platform_vip
 # is set, their virtual IP. Both groups are optional. Gateways are updated one at a time, so that the others keep serving requests.
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Install and configure the gateways, one host at a time
   hosts: "{{ groups['gateways'] | default([]) }}"
   become: true

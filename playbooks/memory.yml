@@ -1,5 +1,8 @@
 ---
 # Deploys Chroma (the agents' memory), Qdrant and Neo4j, each on the group of that name. To add or remove a Chroma shard, use scale_memory.yml.
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Deploy Chroma
   ansible.builtin.import_playbook: parts/converge.yml
   vars: {converge_role: chroma, converge_layer: memory, converge_group: chroma}

@@ -1,5 +1,8 @@
 ---
 # Deploys RabbitMQ on the group rabbitmq.
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Install and configure RabbitMQ
   hosts: rabbitmq
   become: true

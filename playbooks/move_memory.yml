@@ -1,5 +1,8 @@
 ---
 # Moves agent memory from Chroma to PostgreSQL while agents read and write (docs/memory.md). If the run is interrupted, run it again.
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Check the settings for the move
   hosts: "{{ groups['agents'] | default([]) }}"
   gather_facts: false

@@ -1,6 +1,9 @@
 ---
 # Deploys the node exporters, Prometheus and Alertmanager (group monitoring), VictoriaMetrics and Grafana (groups of the same names), central logs
 # (group logs) and tracing (group tracing). Every group is optional. The exporters come first, so that Prometheus raises no alert about them.
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Install the node exporter on every host
   hosts: "{{ groups['all'] if groups['monitoring'] | default([]) else [] }}"
   become: true

@@ -5,6 +5,9 @@
 #   -e redis_copier_step=switch -e redis_copier_side=old  roll back to the old server without losing writes
 #   -e redis_copier_step=accept                           continue although the inactive side took writes, which remain in a file
 #   -e redis_copier_step=end                              stop copying. A rollback is no longer possible
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Run one step of the Redis migration
   hosts: "{{ groups['redis_copier'] | default([]) }}"
   become: true

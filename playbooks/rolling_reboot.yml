@@ -7,6 +7,9 @@
 #   -e rolling_reboot_before=1795547363    only hosts booted before this Unix timestamp. The default is the start of the run
 #   -e rolling_reboot_timeout_seconds=900  how long to wait for a host to boot
 #   --check                                print the hosts to patch or reboot, and their order
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Validate the options and find the hosts to patch or reboot
   ansible.builtin.import_playbook: parts/reboot/plan.yml
 

@@ -4,6 +4,9 @@
 #   -e rolling_restart_component=redis    restart one component (its name in meta/components.yml). The default is all
 #   -e rolling_restart_before=1795547363  restart only services started before this Unix timestamp. The default is the start of the run.
 #                                         To resume an interrupted run, pass the timestamp that it printed
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Validate the options of the rolling restart
   ansible.builtin.import_playbook: parts/restart/begin.yml
 

@@ -4,6 +4,9 @@
 #   -e rolling_upgrade_component=redis  consul, rabbitmq, redis, postgresql, load_balancers, swarm (Docker) or all (the default, in this order)
 #   --check                             print the pending upgrades and their order
 # To upgrade gateways, sidecars or workers, run their own playbooks.
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Validate the upgrade and download the new versions
   ansible.builtin.import_playbook: parts/upgrade/plan.yml
 

@@ -1,6 +1,9 @@
 ---
 # Scales the platform to match the inventory. New hosts in a component's group join it, and hosts in <group>_removed leave it.
 # Each scale_*.yml playbook can also run alone. Consul comes last, so that removed hosts can deregister their services first.
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Prepare the new hosts
   ansible.builtin.import_playbook: parts/prepare_new_hosts.yml
 - name: Scale RabbitMQ

@@ -1,6 +1,9 @@
 ---
 # Scales Fabio. New hosts in the group fabio get Fabio. Hosts in fabio_removed stop it one at a time, so that the gateways notice each removal.
 # The playbook is idempotent: if it is interrupted, run it again.
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Allow the new members in every firewall
   ansible.builtin.import_playbook: firewall.yml
   when: __firewall_updated is not defined

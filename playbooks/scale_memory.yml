@@ -1,6 +1,9 @@
 ---
 # Scales Chroma. Collections are rebalanced onto new hosts in the group chroma and off the hosts in chroma_removed. Agents keep reading and writing.
 # The playbook is idempotent: if it is interrupted, run it again.
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Allow the new members in every firewall
   ansible.builtin.import_playbook: firewall.yml
   when: __firewall_updated is not defined

@@ -1,6 +1,9 @@
 ---
 # Scales RabbitMQ. New hosts in the group rabbitmq join. Hosts in rabbitmq_removed leave, even if they are down.
 # The playbook is idempotent: if it is interrupted, run it again.
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Allow the new members in every firewall
   ansible.builtin.import_playbook: firewall.yml
   when: __firewall_updated is not defined

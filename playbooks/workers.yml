@@ -1,6 +1,9 @@
 ---
 # Deploys the Celery workers (group agents), the autoscaler (all Swarm nodes) and Flower (group flower). Needs RabbitMQ and Redis.
 # All three also have the tag runtime, because a new runtime package restarts them.
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Install the runtime package and the Celery workers
   hosts: "{{ groups['agents'] | default([]) }}"
   become: true

@@ -1,5 +1,8 @@
 ---
 # Same as playbooks/backup.yml -e backup_component=rabbitmq. Only in a checkout: if installed, this folder would hide sutazai.platform.backup.
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: ../parts/check_keys.yml
+
 - name: Back up RabbitMQ
   ansible.builtin.import_playbook: ../parts/backup.yml
   vars: {__backup_only: rabbitmq}

@@ -1,5 +1,8 @@
 ---
 # One phase of a migration, a rollback, or a release (phase 0 without a rollback). Imported by the playbooks in migrate/.
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: check_keys.yml
+
 - name: Migrate from the old platform
   hosts: consul_servers[0]
   gather_facts: false

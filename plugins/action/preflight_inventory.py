@@ -121,7 +121,7 @@ class Collector:
         return result
 
     def host(self, name: str, groups: tuple[str, ...]) -> Host:
-        everything = self.hostvars.raw_get(name)
+        everything = {**self.hostvars.raw_get(name), "ansible_check_mode": True}  # so that no lookup creates a key
         facts = everything.get("ansible_facts")
         templar = self.templar.copy_with_new_env(
             available_variables={"ansible_facts": {}, **everything, "hostvars": self.hostvars}

@@ -11,7 +11,9 @@ description:
   - Reads the variable C(applications) and its Compose files, and returns each application's networks, stores and Swarm services.
   - Fails with one message that lists every problem. The plan contains secrets, so use it only in tasks with C(no_log).
   - The stores' passwords are derived from C(platform_applications_key). If that variable is not set, the lookup uses the file
-    C(applications.key) in C(platform_state_directory), and creates that file except in check mode.
+    C(applications.key) in C(platform_state_directory).
+  - The lookup creates a missing file only if the key check of the role C(pki) has found, in the same run, that no host uses the key. In check
+    mode, the lookup uses a temporary key instead.
   - The Compose files are read once in each run.
 requirements:
   - Docker Compose 2 or later on the controller
@@ -46,9 +48,9 @@ from ansible.plugins.lookup import LookupBase
 from ansible_collections.sutazai.platform.plugins.module_utils.applications.stores import with_passwords
 from ansible_collections.sutazai.platform.plugins.module_utils.common.problems import message
 from ansible_collections.sutazai.platform.plugins.plugin_utils.application_inputs import native, planned
-from ansible_collections.sutazai.platform.plugins.plugin_utils.stored_keys import checked, stored
+from ansible_collections.sutazai.platform.plugins.plugin_utils.stored_keys import APPLICATIONS, checked, stored
 
-KEY_VARIABLE = "platform_applications_key"
+KEY_VARIABLE = APPLICATIONS.variable
 
 
 class LookupModule(LookupBase):
@@ -61,7 +63,7 @@ class LookupModule(LookupBase):
         directory, subnet = (
             self.value(known, f"platform_{name}") for name in ("state_directory", "applications_subnet")
         )
-        key = self.key(self.value(known, KEY_VARIABLE), directory, bool(known.get("ansible_check_mode")))
+        key = self.key(self.value(known, KEY_VARIABLE), directory, known)
         applications, problems = planned(entries, known, directory, subnet)
         if problems:
             raise AnsibleLookupError(message(problems, "The applications can't be deployed"))
@@ -74,9 +76,9 @@ class LookupModule(LookupBase):
     def value(self, variables: Mapping[str, Any], name: str) -> Any:
         return native(self._templar.template(variables.get(name)))
 
-    def key(self, given: Any, directory: Any, check_mode: bool) -> str:
+    def key(self, given: Any, directory: Any, variables: Mapping[str, Any]) -> str:
         if given is not None:
             return checked([given], KEY_VARIABLE)[0]
         if not directory:
             raise AnsibleLookupError(f"Applications need a key. Set platform_state_directory or {KEY_VARIABLE}.")
-        return stored(str(directory), "applications.key", KEY_VARIABLE, check_mode)[0]
+        return stored(str(directory), APPLICATIONS, variables)[0]

@@ -9,9 +9,14 @@ version_added: "0.2.0"
 author: SutazAI platform team (@sutazai)
 description:
   - Returns the list C(platform_identity_keys) if it is defined. The load balancers sign with the first key, and the agents accept all keys.
-  - Otherwise, returns the lines of the file C(identity.keys) in C(platform_state_directory). If that file does not exist, the lookup creates it with
-    one random key and mode 0600.
+  - Otherwise, returns the lines of the file C(identity.keys) in C(platform_state_directory).
+  - The lookup creates a missing file, with mode 0600, only if the key check of the role C(pki) has found, in the same run, that no host uses the key.
   - In check mode, the lookup does not create the file and returns a temporary key instead.
+options:
+  unused:
+    description: In a run without that check, states that no host uses a signing key, so that the lookup may create the file.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""
@@ -35,9 +40,9 @@ from typing import Any
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.sutazai.platform.plugins.plugin_utils.stored_keys import checked, stored
+from ansible_collections.sutazai.platform.plugins.plugin_utils.stored_keys import IDENTITY, checked, stored
 
-VARIABLE = "platform_identity_keys"
+VARIABLE = IDENTITY.variable
 
 
 class LookupModule(LookupBase):
@@ -48,4 +53,4 @@ class LookupModule(LookupBase):
         directory = self._templar.template(known.get("platform_state_directory"))
         if not directory:
             raise AnsibleLookupError(f"API consumers need a signing key. Set platform_state_directory or {VARIABLE}.")
-        return stored(str(directory), "identity.keys", VARIABLE, bool(known.get("ansible_check_mode")))
+        return stored(str(directory), IDENTITY, known, options.get("unused") is True)

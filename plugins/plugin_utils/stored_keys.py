@@ -6,11 +6,30 @@ import contextlib
 import os
 import secrets
 import tempfile
+from collections.abc import Mapping
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from ansible.errors import AnsibleLookupError
 from ansible_collections.sutazai.platform.plugins.module_utils.common.keys import is_key
+
+
+class KeyFile(NamedTuple):
+    name: str
+    #: The inventory variable that replaces the file.
+    variable: str
+    #: The groups whose hosts show which key is deployed.
+    groups: tuple[str, ...]
+
+
+IDENTITY = KeyFile("identity.keys", "platform_identity_keys", ("load_balancers",))
+APPLICATIONS = KeyFile(
+    "applications.key", "platform_applications_key", ("swarm_managers", "agents", "application_redis")
+)
+REMEDY = (
+    "Copy platform_state_directory from the controller that last changed the platform, or download it from the "
+    "backup bucket with the playbook restore_inventory (docs/troubleshooting.md#the-controller-lacks-a-key)."
+)
 
 
 def checked(keys: Any, source: str) -> list[str]:
@@ -36,14 +55,26 @@ def create(path: Path) -> None:
             os.link(file.name, path)
 
 
-def stored(directory: str, name: str, variable: str, check_mode: bool) -> list[str]:
-    path = Path(directory).expanduser() / name
+def read(path: Path) -> list[str]:
+    lines = [line.strip() for line in path.read_text(encoding="ascii", errors="replace").splitlines()]
+    return checked([line for line in lines if line], str(path))
+
+
+def stored(directory: str, file: KeyFile, variables: Mapping[str, Any], unused: bool = False) -> list[str]:
+    """The file's keys. A missing file is created only if this run's key check, or else the caller, found it unused."""
+    path = Path(directory).expanduser() / file.name
+    if "unused" in (check := variables.get("__pki_keys", {})):
+        unused = file.name in check["unused"]
     try:
         if not path.exists():
-            if check_mode:
+            if variables.get("ansible_check_mode"):
                 return [secrets.token_hex(32)]
+            if not unused:
+                raise AnsibleLookupError(
+                    f"{path} is missing, and hosts may use that key. {REMEDY} If the platform never had that key, "
+                    f"run site while all hosts are up, or set {file.variable}."
+                )
             create(path)
-        lines = [line.strip() for line in path.read_text(encoding="ascii", errors="replace").splitlines()]
+        return read(path)
     except OSError as error:
-        raise AnsibleLookupError(f"Cannot use {path}: {error}. Fix its permissions, or set {variable}.") from error
-    return checked([line for line in lines if line], str(path))
+        raise AnsibleLookupError(f"Cannot use {path}: {error}. Fix its permissions, or set {file.variable}.") from error

@@ -1,8 +1,10 @@
-"""The rule for keys that sign requests or derive passwords."""
+"""The formats of certificates, and of keys that sign requests or derive passwords."""
 
 from __future__ import annotations
 
 import re
+
+CERTIFICATE = r"-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----"
 
 
 def is_key(value: object) -> bool:

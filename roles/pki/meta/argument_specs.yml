@@ -61,6 +61,21 @@ argument_specs:
         type: list
         elements: str
         default: "{{ __pki_host_names + __pki_service_names + __pki_edge_names }}"
+      pki_replace_ca: &pki_replace_ca
+        description: >-
+          Consent to replace the hosts' CA if the controller does not have it. Pass the code from the error message. The replacement interrupts all
+          TLS clients.
+        type: str
+        default: ""
+  check_keys:
+    short_description: Check that the controller has the keys that the hosts use
+    description: >-
+      Compares the CA, C(identity.keys) and C(applications.key) with all reachable hosts of the platform, including hosts outside the play. Changes
+      no host. The entry points that create a CA or issue a certificate run this check first.
+    options:
+      pki_state_directory: *pki_state_directory
+      pki_directory: *pki_directory
+      pki_replace_ca: *pki_replace_ca
   verify:
     short_description: Check that the host's certificate is signed by the platform's CA and does not expire soon
     description: >-

@@ -1,4 +1,8 @@
 ---
+- name: Check the controller's keys
+  ansible.builtin.include_tasks: check_keys.yml
+  when: not __pki_keys.ca_accepted | default(false)
+
 # On the controller, once for all hosts. The key is never replaced here: that would cut every host off (see rotate_secrets.yml).
 - name: Manage the CA on the controller
   delegate_to: localhost

@@ -1,4 +1,8 @@
 ---
+- name: Check the controller's keys
+  ansible.builtin.include_tasks: check_keys.yml
+  when: not __pki_keys.ca_accepted | default(false)
+
 # Beside the ones in use, so that a daemon that starts meanwhile finds a key and a certificate that belong together.
 - name: Generate a new private key for the host
   community.crypto.openssl_privatekey:
@@ -59,5 +63,11 @@
 
 - name: Activate the new key and certificate
   ansible.builtin.command:
-    argv: [sh, -c, 'mv "$0.next" "$0" && mv "$1.next" "$1"', "{{ __pki_key }}", "{{ __pki_certificate }}"]
+    argv:
+      - sh
+      - -c
+      # Without sync, a power cut can leave an empty key.
+      - sync "$0.next" "$1.next" && mv "$0.next" "$0" && mv "$1.next" "$1" && sync "${0%/*}"
+      - "{{ __pki_key }}"
+      - "{{ __pki_certificate }}"
     removes: "{{ __pki_key }}.next"

@@ -1,4 +1,8 @@
 ---
+- name: Check the controller's keys
+  ansible.builtin.include_tasks: check_keys.yml
+  when: not __pki_keys.ca_accepted | default(false)
+
 # On the controller, for all hosts in one play. Which authorities there are says how far the change is: ca.crt alone (there is none), next-ca.crt
 # (the hosts learn to trust it), previous-ca.crt (they get certificates from the one that has followed it).
 - name: Run the next stage of the CA rotation

@@ -88,3 +88,15 @@ __pki_files:
 __pki_authority_file:
   - path: "{{ pki_directory }}/ca.crt"
     content: "{{ __pki_trusted | join('\n') }}"
+
+# The old servers of a migration are not part of the platform, and neither are hosts with another state directory.
+__pki_legacy_hosts: "{{ groups | select('match', 'legacy_') | map('extract', groups) | flatten }}"
+# Each host reads its own files, and those of its share of the hosts that the play or --limit leaves out.
+__pki_hosts_to_read: >-
+  {%- set found = [inventory_hostname] -%}
+  {%- set others = groups['all'] | reject('in', ansible_play_batch) | list -%}
+  {%- for host in others[ansible_play_batch.index(inventory_hostname)::ansible_play_batch | length]
+      if hostvars[host].platform_state_directory | default('') == hostvars[inventory_hostname].platform_state_directory | default('') -%}
+    {%- set _ = found.append(host) -%}
+  {%- endfor -%}
+  {{ found | reject('in', __pki_legacy_hosts) }}

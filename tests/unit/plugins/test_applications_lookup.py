@@ -33,6 +33,7 @@ def query(tmp_path):
             "groups": GROUPS,
             "ansible_inventory_sources": [str(tmp_path)],
             "platform_state_directory": str(tmp_path / "state"),
+            "__pki_keys": {"unused": ["applications.key"]},
             **variables,
         }
         expression = f"{{{{ query('sutazai.platform.applications'{terms}) }}}}"
@@ -356,3 +357,9 @@ def test_a_path_beside_the_inventory_is_found_through_a_link_to_the_inventory(tm
     (tmp_path / "current").symlink_to("production/inventory")
     directory = application_inputs.inventory_directory({"ansible_inventory_sources": [str(tmp_path / "current")]})
     assert compose.absolute(directory, "compose.yml") == [tmp_path / "production" / "compose.yml"]
+
+
+def test_a_missing_key_is_not_created_without_the_key_check(query, tmp_path):
+    with pytest.raises(AnsibleError, match="is missing, and hosts may use that key"):
+        query({"name": "shop"}, __pki_keys={})
+    assert not (tmp_path / "state").exists()

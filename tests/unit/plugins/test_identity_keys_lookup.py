@@ -8,7 +8,7 @@ import pytest
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
-from ansible_collections.sutazai.platform.plugins.plugin_utils.stored_keys import stored
+from ansible_collections.sutazai.platform.plugins.plugin_utils.stored_keys import IDENTITY, stored
 
 
 def keys(**variables):
@@ -31,7 +31,7 @@ def test_invalid_keys_are_rejected_without_being_shown(tmp_path, wrong):
 
 def test_parallel_runs_create_one_private_key(tmp_path):
     with ThreadPoolExecutor(8) as pool:
-        runs = [pool.submit(stored, str(tmp_path), "identity.keys", "platform_identity_keys", False) for _ in range(8)]
+        runs = [pool.submit(stored, str(tmp_path), IDENTITY, {}, True) for _ in range(8)]
         (key,) = {run.result()[0] for run in runs}
     assert keys(platform_state_directory=str(tmp_path)) == [key]
     assert [(path.name, path.stat().st_mode & 0o777) for path in tmp_path.iterdir()] == [("identity.keys", 0o600)]
@@ -41,7 +41,7 @@ def test_check_mode_reads_the_file_but_does_not_create_it(tmp_path):
     directory = tmp_path / "state"
     assert len(keys(platform_state_directory=str(directory), ansible_check_mode=True)) == 1
     assert not directory.exists()
-    created = keys(platform_state_directory=str(directory))
+    created = keys(platform_state_directory=str(directory), __pki_keys={"unused": ["identity.keys"]})
     assert keys(platform_state_directory=str(directory), ansible_check_mode=True) == created
 
 
@@ -54,3 +54,11 @@ def test_an_empty_file_is_not_replaced(tmp_path):
 def test_a_state_directory_is_required():
     with pytest.raises(AnsibleError, match="Set platform_state_directory or platform_identity_keys"):
         keys()
+
+
+def test_a_key_that_hosts_may_use_is_not_created(tmp_path):
+    with pytest.raises(AnsibleError, match="Copy platform_state_directory"):
+        keys(platform_state_directory=str(tmp_path))
+    with pytest.raises(AnsibleError, match="Copy platform_state_directory"):
+        stored(str(tmp_path), IDENTITY, {"__pki_keys": {"unused": []}}, unused=True)
+    assert not list(tmp_path.iterdir())

@@ -1,0 +1,19 @@
+---
+# Stops the run if the controller lacks a key that the hosts use. Import it before a playbook's first change.
+- name: Check the controller's keys
+  # No host matches once the check has passed. hostvars is undefined before a run's first play.
+  hosts: "{{ [] if (hostvars | default({})).values() | selectattr('__pki_keys.unused', 'defined') | list else 'all' }}"
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  tags: [always]
+  tasks:
+    - name: Skip the check if the inventory has no state directory
+      ansible.builtin.meta: end_host
+      when: platform_state_directory is undefined and pki_state_directory is undefined
+
+    - name: Compare the controller's keys with the deployed keys
+      ansible.builtin.include_role:
+        name: sutazai.platform.pki
+        tasks_from: check_keys
+      vars: {__pki_only_check: true}

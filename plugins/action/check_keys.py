@@ -1,0 +1,63 @@
+"""Compares the controller's keys with the hosts' keys. The module of the same name is the documentation."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+from ansible.errors import AnsibleActionFail
+from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
+from ansible_collections.sutazai.platform.plugins.plugin_utils.key_comparison import Comparison
+from ansible_collections.sutazai.platform.plugins.plugin_utils.stored_keys import APPLICATIONS, IDENTITY, REMEDY, create
+
+OPTIONS = {
+    "hosts": {"type": "dict", "required": True},
+    "ca_directory": {"type": "path", "required": True},
+    "replace_ca": {"type": "str", "default": ""},
+    "installing": {"type": "bool", "default": False},
+}
+
+
+class ActionModule(ActionBase):
+    _requires_connection = False
+
+    def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        super().run(tmp, task_vars)
+        variables, options = task_vars or {}, self.validate_argument_spec(OPTIONS)[1]
+        reports, ca_directory = options["hosts"].items(), Path(options["ca_directory"])
+        comparison = Comparison(
+            hosts={name: each["deployed"] for name, each in reports if "deployed" in each},
+            unread={name: str(each.get("msg")).strip() for name, each in reports if "deployed" not in each},
+        )
+        passphrase = str(self._templar.template(variables.get("pki_ca_passphrase", "")))
+        try:
+            accepted = comparison.accepts_ca(ca_directory, passphrase, options["replace_ca"], options["installing"])
+            unused = self.compare_files(comparison, variables)
+        except OSError as error:
+            raise AnsibleActionFail(f"Cannot read {error.filename} on the controller. Fix its permissions.") from error
+        if comparison.problems:
+            heading = f"This controller lacks the platform's keys. {REMEDY}"
+            return {"failed": True, "msg": "\n- ".join([heading, *comparison.problems])}
+        for name, reason in comparison.unread.items():
+            Display().warning(f"The keys of {name} were not compared: {reason}")
+        # Other roles that are applied alone, in a later run, cannot check the hosts before they need a key.
+        new = unused if options["installing"] and not (ca_directory / "ca.key").exists() else []
+        if not self._task.check_mode:
+            for path in new:
+                create(path)
+        return {"changed": bool(new), "ca_accepted": accepted, "unused": [path.name for path in unused]}
+
+    def compare_files(self, comparison: Comparison, variables: dict[str, Any]) -> list[Path]:
+        """Returns the files that may be created."""
+        if not (given := self._templar.template(variables.get("platform_state_directory"))):
+            return []
+        directory, unused = Path(str(given)).expanduser(), []
+        for file in (IDENTITY, APPLICATIONS):
+            holders = {host for group in file.groups for host in variables["groups"].get(group, [])}
+            scopes = [variables, *map(variables["hostvars"].raw_get, holders)]
+            if all(scope.get(file.variable) is None for scope in scopes):
+                needed = file == APPLICATIONS and any(scope.get("applications") for scope in scopes)
+                if comparison.is_unused(directory, file, holders, needed):
+                    unused.append(directory / file.name)
+        return unused

@@ -1,0 +1,91 @@
+#!/usr/bin/python
+"""Reports which of the controller's keys a host depends on."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: deployed_keys_info
+short_description: Read the fingerprints of the keys that a host uses
+version_added: "0.2.0"
+description:
+  - Reads the certificates and the services' configuration files for M(sutazai.platform.check_keys). Returns no secret.
+  - If the host is unreachable or its files cannot be read, the task succeeds and returns only C(msg).
+options:
+  tls_directory:
+    description: The directory of C(ca.crt) and C(host.crt).
+    type: path
+    required: true
+attributes:
+  check_mode:
+    description: Changes nothing.
+    support: full
+author:
+  - SutazAI platform team (@sutazai)
+"""
+
+EXAMPLES = r"""
+- name: Read the fingerprints of the deployed keys
+  sutazai.platform.deployed_keys_info:
+    tls_directory: /etc/sutazai/pki
+"""
+
+RETURN = r"""
+deployed:
+  description:
+    - C(trusted) and C(issued) list the PEM certificates in C(ca.crt) and C(host.crt). C(managed) is true if the role C(pki) installed them.
+    - C(identity) lists the fingerprints of the load balancer's signing keys.
+    - C(passwords) maps each C(application/store) to the SHA-256 digest of its derived password.
+  type: dict
+  returned: if the host was read
+"""
+
+import hashlib
+import re
+from pathlib import Path
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.sutazai.platform.plugins.module_utils.common.keys import CERTIFICATE
+
+
+def matches(path: Path, pattern: str) -> list[Any]:
+    try:
+        return re.findall(pattern, path.read_text(encoding="utf-8", errors="replace"))
+    except FileNotFoundError:
+        return []
+
+
+def password_digests(etc: Path) -> dict[str, str]:
+    passwords = {}
+    for name, password in matches(etc / "sutazai/guard/applications.cfg", r" user=app-(\S+) password=(\w{64})"):
+        passwords[f"{name}/rabbitmq"] = password
+    for path in etc.glob("sutazai/application-postgresql/*/pgbouncer.ini"):
+        for name, password in matches(path, r" user=app_(\S+) password=(\w{64})"):
+            passwords[f"{name.replace('_', '-')}/postgresql"] = password
+    digests = {store: hashlib.sha256(password.encode()).hexdigest() for store, password in passwords.items()}
+    for path in etc.glob("application-redis/*/users.acl"):
+        for digest in matches(path, r"user application on #(\w{64})"):
+            digests[f"{path.parent.name}/redis"] = digest
+    return digests
+
+
+def deployed(tls: Path, etc: Path) -> dict[str, Any]:
+    return {
+        "trusted": matches(tls / "ca.crt", CERTIFICATE),
+        "issued": matches(tls / "host.crt", CERTIFICATE),
+        "managed": (tls / "reload.d/00-system-trust").exists(),
+        "identity": matches(etc / "haproxy/haproxy.cfg", r"(\w{64}) if \{ path /identity "),
+        "passwords": password_digests(etc),
+    }
+
+
+def main() -> None:
+    module = AnsibleModule({"tls_directory": {"type": "path", "required": True}}, supports_check_mode=True)
+    try:
+        module.exit_json(changed=False, deployed=deployed(Path(module.params["tls_directory"]), Path("/etc")))
+    except OSError as error:
+        module.fail_json(msg=str(error))
+
+
+if __name__ == "__main__":
+    main()

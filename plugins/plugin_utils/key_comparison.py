@@ -1,0 +1,72 @@
+"""Decides whether a controller has the keys of the platform that it is about to change."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.sutazai.platform.plugins.filter.key_fingerprint import key_fingerprint
+from ansible_collections.sutazai.platform.plugins.module_utils.applications.stores import with_passwords
+from ansible_collections.sutazai.platform.plugins.plugin_utils import ca_comparison
+from ansible_collections.sutazai.platform.plugins.plugin_utils.stored_keys import IDENTITY, KeyFile, read
+
+NEW_PLATFORM = "new-platform"
+
+
+def password_digest(store: str, key: str) -> str:
+    application, _slash, kind = store.partition("/")
+    password = with_passwords({"name": application, "stores": {kind: {}}}, key)["stores"][kind]["password"]
+    return hashlib.sha256(password.encode()).hexdigest()
+
+
+def lacks(file: KeyFile, keys: list[str], host: Mapping[str, Any]) -> bool:
+    if file == IDENTITY:
+        return not set(host["identity"]) <= set(map(key_fingerprint, keys))
+    return any(not keys or password_digest(store, keys[0]) != digest for store, digest in host["passwords"].items())
+
+
+@dataclass
+class Comparison:
+    hosts: Mapping[str, Any]
+    #: The error of each host that could not be read.
+    unread: Mapping[str, str]
+    problems: list[str] = field(default_factory=list)
+
+    def unknown(self, path: Path, names: Collection[str]) -> str:
+        errors = ", ".join(f"{name} ({self.unread[name]})" for name in names)
+        return (
+            f"{path} is missing, and these hosts could not be checked for that key: {errors}. Fix the access to them."
+        )
+
+    def accepts_ca(self, directory: Path, passphrase: str, consent: str, installing: bool) -> bool:
+        cause, names = ca_comparison.difference(directory, passphrase, self.hosts)
+        code = ca_comparison.consent_code(self.hosts[name] for name in names)
+        if names and consent != code:
+            if installing or any(self.hosts[name]["managed"] for name in names):
+                self.problems.append(
+                    f"{cause}: {', '.join(names)}. Only if their CA is lost for good, replace it with "
+                    f"-e pki_replace_ca={code}, which interrupts all TLS clients."
+                )
+            return False
+        if self.unread and not names and not (directory / "ca.key").exists():
+            if consent != NEW_PLATFORM:
+                cause = self.unknown(directory / "ca.key", self.unread)
+                self.problems.append(f"{cause} If no host is installed yet, add -e pki_replace_ca={NEW_PLATFORM}.")
+                return False
+            self.unread = {}
+        return True
+
+    def is_unused(self, directory: Path, file: KeyFile, holders: Collection[str], needed: bool) -> bool:
+        """Compares a key file, and returns whether it is missing and may be created. Any of the holders may use the key."""
+        path = directory / file.name
+        keys = read(path) if path.exists() else []
+        replacement = f"Only if no copy exists, set {file.variable} in the inventory."
+        if names := [name for name, host in self.hosts.items() if lacks(file, keys, host)]:
+            cause = "differs from the key of these hosts" if keys else "is missing, but these hosts use that key"
+            self.problems.append(f"{path} {cause}: {', '.join(names)}. {replacement}")
+        elif not keys and (names := [name for name in self.unread if name in holders]) and needed:
+            self.problems.append(f"{self.unknown(path, names)} {replacement}")
+        return not keys and not names

@@ -1,0 +1,22 @@
+---
+- name: Read the fingerprints of the deployed keys
+  sutazai.platform.deployed_keys_info:
+    tls_directory: >-
+      {{ pki_directory if __pki_host == inventory_hostname
+         else hostvars[__pki_host].pki_directory | default(hostvars[__pki_host].platform_tls_directory) | default(pki_directory) }}
+  delegate_to: "{{ __pki_host }}"
+  loop: "{{ __pki_hosts_to_read }}"
+  loop_control: {loop_var: __pki_host}
+  register: __pki_deployed
+  ignore_unreachable: true # the next task decides whether the other hosts suffice
+
+- name: Fail if the controller lacks a key that the hosts use
+  sutazai.platform.check_keys:
+    hosts: "{{ dict(__pki_reports | map(attribute='__pki_host') | zip(__pki_reports)) }}"
+    ca_directory: "{{ pki_state_directory }}"
+    replace_ca: "{{ pki_replace_ca }}"
+    installing: "{{ __pki_only_check is undefined }}"
+  vars:
+    __pki_reports: "{{ ansible_play_batch | map('extract', hostvars) | map(attribute='__pki_deployed.results', default=[]) | flatten }}"
+  run_once: true
+  register: __pki_keys

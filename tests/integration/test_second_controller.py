@@ -1,0 +1,86 @@
+"""The real playbooks and the role pki, from a controller without the platform's keys. Directories stand in for the hosts."""
+
+from __future__ import annotations
+
+import re
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from tests.integration.noting_roles import Platform
+
+DOWN = """
+from ansible.errors import AnsibleConnectionFailure
+from ansible.plugins.connection.local import DOCUMENTATION, Connection as Local
+class Connection(Local):
+    def exec_command(self, *arguments, **options):
+        raise AnsibleConnectionFailure("the host is down")
+"""
+COMPARISON = "TASK [sutazai.platform.pki : Fail if the controller lacks"
+
+
+@pytest.fixture
+def platform(tmp_path: Path) -> Platform:
+    made = Platform(
+        tmp_path,
+        "base",
+        {"nodes": ["down", "installed", "new"]},
+        {},
+        parts=("roles/pki", "plugins/modules", "plugins/action"),
+        **dict.fromkeys(("platform_name", "platform_domain", "platform_datacenter", "pki_ca_passphrase"), "test"),
+        platform_address="127.0.0.1",
+        platform_state_directory=str(tmp_path / "second"),
+        platform_tls_directory=f"{tmp_path}/{{{{ inventory_hostname }}}}",
+    )
+    made.write("plugins/connection/down.py", DOWN)
+    for name in ("base/tasks/main", "pki/tasks/configure", "pki/tasks/service", "pki/tasks/verify"):
+        made.write(f"roles/{name}.yml", [made.note(name)])
+    made.write("playbooks/role.yml", [{"hosts": "new", "roles": ["sutazai.platform.pki"]}])
+    for name in ("first/pki", "installed/reload.d", "host_vars"):
+        (tmp_path / name).mkdir(parents=True)
+    (tmp_path / "host_vars/down.yml").write_text("ansible_connection: sutazai.platform.down")
+    request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=own -passout pass:test"
+    command = ["openssl", *request.split(), "-keyout", "ca.key", "-out", "ca.crt"]
+    subprocess.run(command, cwd=tmp_path / "first/pki", check=True, capture_output=True)
+    shutil.copy(tmp_path / "first/pki/ca.crt", tmp_path / "installed")
+    (tmp_path / "installed/reload.d/00-system-trust").touch()
+    return made
+
+
+def rejected(platform: Platform, playbook: str, *options: str) -> str:
+    platform.playbook = platform.playbook.with_stem(playbook)
+    done = platform.run(None, *options)
+    output = " ".join((done.stdout + done.stderr).split())
+    assert done.returncode and "already have a CA: installed." in output, output
+    assert "Copy platform_state_directory" in output
+    assert platform.noted() == []
+    assert not (platform.directory / "second").exists()
+    return output
+
+
+@pytest.mark.parametrize(
+    ("playbook", "option"), [("base", "--tags=base"), ("base", "--limit=new"), ("role", "--tags=pki_certificate")]
+)
+def test_a_controller_without_the_ca_changes_nothing(platform: Platform, playbook: str, option: str) -> None:
+    rejected(platform, playbook, option)
+
+
+def test_the_role_replaces_a_lost_ca_only_with_consent(platform: Platform) -> None:
+    code = re.findall(r"pki_replace_ca=([\w-]+)", rejected(platform, "role"))[0]
+    done = platform.run(None, "--tags=pki_authority", pki_replace_ca=code)
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert (platform.directory / "second/pki/ca.key").exists()
+
+
+def test_the_right_controller_is_checked_once_while_a_host_is_down(platform: Platform) -> None:
+    state = shutil.copytree(platform.directory / "first", platform.directory / "second")
+    check = {"import_playbook": "parts/check_keys.yml"}
+    use = {"hosts": "new", "tasks": [platform.note("{{ lookup('sutazai.platform.identity_keys') }}")]}
+    platform.write("playbooks/base.yml", [{**check, "when": False}, check, check, use])
+    done = platform.run()
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert done.stdout.count(COMPARISON) == 1
+    assert "The keys of down were not compared" in done.stderr
+    assert platform.noted() == (state / "identity.keys").read_text().split()

@@ -1,0 +1,67 @@
+"""Each playbook checks the controller's keys before its first change, or states why it does not."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from tests.quality.project import CHECKOUT, load_yaml
+
+PLAYBOOKS = CHECKOUT / "playbooks"
+CHECK = PLAYBOOKS / "parts/check_keys.yml"
+NAMES = sorted(
+    str(path.relative_to(PLAYBOOKS).with_suffix(""))
+    for path in PLAYBOOKS.rglob("*.yml")
+    if not path.is_relative_to(CHECK.parent)
+)
+#: These change no file and no service on the platform's hosts.
+READ_ONLY = {
+    **dict.fromkeys(("status", "status_agents", "status_backups", "status_edge"), "reports health"),
+    **dict.fromkeys(("drift", "export", "read_clusters"), "reads the clusters' settings"),
+    **dict.fromkeys(("bundle", "new_inventory"), "connects to no host"),
+    **dict.fromkeys(("silence", "test_alert"), "only calls Alertmanager's API"),
+    "application_logs": "prints logs",
+    "preflight": "only reads, and must work in CI without keys",
+    "smoke_test": "sends a client's request",
+    "restore_inventory": "downloads the keys to a new controller",
+    "usage": "its emergency stop switch must work from any controller",
+    "migrate/report": "reads the old platform",
+    "migrate/force_rollback": "changes only the old platform, while the new platform is down",
+}
+HARMLESS = {f"ansible.builtin.{name}" for name in ("assert", "fail", "debug", "set_fact", "group_by", "ping", "meta")}
+
+
+def plays(path: Path) -> Iterator[tuple[Path, dict[str, Any]]]:
+    """A conditional import is not followed, because its check may be skipped."""
+    for play in load_yaml(path):
+        if (name := play.get("ansible.builtin.import_playbook")) and "when" not in play:
+            yield from plays((path.parent / name).resolve())
+        else:
+            yield path, play
+
+
+def only_reads(task: dict[str, Any]) -> bool:
+    return task.get("check_mode") is True or any(key in HARMLESS or key.endswith("_info") for key in task)
+
+
+def changes_nothing(path: Path, play: dict[str, Any]) -> bool:
+    tasks = [task for key in ("pre_tasks", "tasks", "post_tasks") for task in play.get(key, [])]
+    validates = bool(tasks) and "roles" not in play and all(map(only_reads, tasks))
+    return validates or path == PLAYBOOKS / "preflight.yml"
+
+
+@pytest.mark.parametrize("name", sorted(set(NAMES) - set(READ_ONLY)))
+def test_a_playbook_checks_the_keys_before_its_first_change(name: str) -> None:
+    found = list(plays(PLAYBOOKS / f"{name}.yml"))
+    if name == "rebuild":  # accepts only new hosts, and must download the keys first
+        found = found[1 + ["fetch-state" in str(play) for _path, play in found].index(True) :]
+    path, play = next(each for each in found if not changes_nothing(*each))
+    assert path == CHECK, f"Import parts/check_keys.yml before '{play['name']}', or add a reason to READ_ONLY."
+
+
+@pytest.mark.parametrize("name", READ_ONLY)
+def test_a_read_only_playbook_has_no_key_check(name: str) -> None:
+    assert CHECK not in dict(plays(PLAYBOOKS / f"{name}.yml"))
