@@ -12,6 +12,7 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible_collections.sutazai.platform.plugins.module_utils.bundle import new_inventory, topology
+from ansible_collections.sutazai.platform.plugins.module_utils.common import directories, durable
 
 COLLECTION = os.path.dirname(os.path.dirname(os.path.dirname(os.path.realpath(__file__))))
 EXAMPLE = os.path.join(COLLECTION, "examples", "inventory")
@@ -72,8 +73,8 @@ class ActionModule(ActionBase):
         return files, planned
 
     def _write(self, path: str, files: dict[str, str]) -> None:
-        """All or nothing: made beside its place, then moved there."""
-        os.makedirs(os.path.dirname(path), exist_ok=True)
+        """Renames a temporary directory, so that a power cut leaves a complete inventory or none."""
+        directories.make_directories(os.path.dirname(path))
         work = tempfile.mkdtemp(prefix=f".{os.path.basename(path)}.", dir=os.path.dirname(path))  # the owner's alone
         try:
             for source, text in files.items():
@@ -81,7 +82,7 @@ class ActionModule(ActionBase):
                     self._put(os.path.join(work, os.path.dirname(source), "vault.yml"), self._vault(text), 0o600)
                 else:
                     self._put(os.path.join(work, source), text.encode(), 0o644)
-            os.rename(work, path)
+            durable.replace(work, path)
         finally:
             shutil.rmtree(work, ignore_errors=True)
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import pathlib
 import shutil
 import stat
@@ -61,6 +62,15 @@ def write(**arguments: str) -> dict:
     shell = types.SimpleNamespace(tmpdir="/nowhere")
     connection = types.SimpleNamespace(_shell=shell)
     return ActionModule(task, connection, None, DataLoader(), None, None).run()
+
+
+def test_the_inventory_reaches_the_disk_before_it_gets_its_name(tmp_path, monkeypatch):
+    path = tmp_path / "new" / "prod"
+    flushed = set()
+    monkeypatch.setattr(os, "fsync", lambda descriptor: flushed.add((os.fstat(descriptor).st_ino, path.exists())))
+    write(path=str(path))
+    assert flushed >= {(entry.stat().st_ino, False) for entry in (tmp_path, path, *path.rglob("*"))}
+    assert (path.parent.stat().st_ino, True) in flushed
 
 
 def test_it_is_never_written_over(tmp_path):
