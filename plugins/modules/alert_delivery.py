@@ -101,7 +101,10 @@ def deliver(instances: list[Alertmanager], labels: dict[str, str], seconds: int)
     if alert["status"]["state"] == "suppressed":
         return {"failed": True, "msg": "The test alert is silenced or inhibited, so no notification is sent."}
     if not wanted:
-        return {"failed": True, "msg": "The route of the test alert has no receiver. Check alertmanager_routes."}
+        return {
+            "failed": True,
+            "msg": "The route of the test alert has no receiver. Check alertmanager_receivers and alertmanager_routes.",
+        }
     time.sleep(seconds)
     counts = notifications(instances) - before
     if failed := [name for name in wanted if counts[name, True] or not counts[name, False]]:
