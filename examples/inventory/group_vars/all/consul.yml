@@ -2,8 +2,8 @@
 # Consul runs on every host: as a server in the group consul_servers, and as a client elsewhere.
 
 # If you change the version, set its checksum too (from the release's SHA256SUMS). Upgrade by at most two minor versions at a time.
-# consul_version: 1.20.6
-# consul_artifact_sha256: 37fc6f213a44c6db3a2b912966fb1415939e9b189ce1bc1eb07b7f87449a28c2
+# consul_version: 1.22.7
+# consul_artifact_sha256: <64 hexadecimal digits>
 
 # 1 detects a failed leader within 1-3 s and needs hosts with dedicated CPUs. Use 3 to 5 on shared hosts.
 consul_raft_multiplier: 1
