@@ -25,8 +25,8 @@ from ansible_collections.sutazai.platform.plugins.module_utils.redis.sentinel_st
 )
 
 POLL_SECONDS = 0.3
-# From the sentinel's order to the replica's promotion. Meanwhile writes wait; a sentinel gives up later than that.
-PAUSE_SECONDS = 3.0
+# A switchover ends its pause itself. The pause must outlast queries that time out, and a failover that continues after the module is killed.
+PAUSE_SECONDS = 30.0
 QUICK_SECONDS = 0.05
 SYNC_SECONDS = 1.0
 
@@ -95,11 +95,10 @@ class Connections(redis_nodes.Connections):
     # --------------------------------------------------------------------------------------------------------- handover
 
     def hand_over(self, old: str, timeout_seconds: float, began: Callable[[], None] = lambda: None) -> str:
-        """Let a replica take over from the master `old`, without losing a write: its name. Or HandoverFailed.
+        """Promote a replica of the master `old` without losing a write, and return its name. Raises HandoverFailed.
 
-        SENTINEL FAILOVER answers OK before anything happened, promotes a replica whatever the master still takes, and makes the old master a
-        replica only seconds later. So writes are held while the replica gets the last ones and until it is master, and the old one is told
-        at once whom to follow. `began` is called when the first order was given.
+        SENTINEL FAILOVER returns at once, and the sentinels demote the old master only seconds after the promotion. Writes therefore stay
+        paused until the old master is a replica, or until no promotion can follow. `began` is called before SENTINEL FAILOVER is sent.
         """
         until = time.monotonic() + timeout_seconds
         why = ""
@@ -107,7 +106,7 @@ class Connections(redis_nodes.Connections):
             world = self.look()
             why = self._not_ready(world, old)
             if not why:
-                new, why = self._try(world, old, began)
+                new, why = self._try(world, old, began, until)
                 if new:
                     self._finish(old, new, until)
                     return new
@@ -132,46 +131,75 @@ class Connections(redis_nodes.Connections):
                 return f"{sentinel_of(name)} has a failover in progress."
         return ""
 
-    def _try(self, world: World, old: str, began: Callable[[], None]) -> tuple[str, str]:
-        """One handover: (who took over, "") or ("", why nobody did)."""
+    def _try(self, world: World, old: str, began: Callable[[], None], until: float) -> tuple[str, str]:
+        """One attempt. Returns (the new master, "") or ("", the reason for the failure)."""
         replicas = [one.name for one in world.servers.values() if one.role == REPLICA]
-        helper = next((node.name for node in self.nodes if not world.sentinels[node.name].error), "")
-        if not helper:
-            return "", "no sentinel is reachable."
-        period = world.sentinels[helper].options.get("down-after-milliseconds", "5000")
-        pause = min(PAUSE_SECONDS, int(period) / 2000)
-        stop = time.monotonic() + pause
-        renew = stop - pause / 2
-        # Sentinels publish through the master, which counts as a write: longer, and they would take it for dead.
-        self.call(old, "CLIENT", "PAUSE", round(pause * 1000), "WRITE")
-        try:
-            if not self._in_sync(old, replicas, min(stop, time.monotonic() + SYNC_SECONDS)):
-                return "", "the replicas did not catch up while writes were paused."
+        sentinels = [sentinel_of(node.name) for node in self.nodes if not world.sentinels[node.name].error]
+        leader = next(filter(self._can_fail_over, sentinels), "")
+        if not leader:
+            return "", "every sentinel is unreachable or in TILT mode."
+        new, why = "", "the replicas did not catch up while writes were paused."
+        latest_start = time.monotonic() + PAUSE_SECONDS / 2
+        self._pause(old)
+        if self._in_sync(old, replicas, time.monotonic() + SYNC_SECONDS) and time.monotonic() < latest_start:
             began()
-            self.call(sentinel_of(helper), "SENTINEL", "FAILOVER", self.master_name)
-            while True:
+            try:
+                self.call(leader, "SENTINEL", "FAILOVER", self.master_name)
+                why = "the sentinel aborted the failover before a replica was promoted."
+            except NodeError as error:
+                why = str(error)  # after INPROG or a lost response, a failover runs all the same
+            new = self._await_promotion(old, replicas, sentinels, max(until, time.monotonic() + PAUSE_SECONDS))
+        # Not after an exception: a replica may be the master by then.
+        self.call(old, "CLIENT", "UNPAUSE")
+        return new, "" if new else why
+
+    def _can_fail_over(self, title: str) -> bool:
+        """After a stall, a sentinel is in TILT mode for 30 s. It would accept a failover but postpone it, while writes are paused."""
+        try:
+            return "sentinel_tilt:0" in str(self.call(title, "INFO", "sentinel"))
+        except NodeError:
+            return False
+
+    def _pause(self, name: str) -> None:
+        self.call(name, "CLIENT", "PAUSE", round(PAUSE_SECONDS * 1000), "WRITE")
+
+    def _await_promotion(self, old: str, replicas: list[str], sentinels: list[str], until: float) -> str:
+        """Keep `old` paused until it replicates from the new master, and return that master. Returns "" if no failover runs."""
+        while True:
+            try:
+                self._pause(old)
+                # Sentinels first: if the roles were read first, a failover that ends between the queries would count as aborted.
+                pending = self._pending_failover(old, sentinels)
                 new = next((one for one in replicas if self._server(one).role == MASTER), "")
                 if new:
                     self._follow(old, new)
-                    return new, ""
-                if time.monotonic() > renew:
-                    # The pause is renewed before it ends, because a write to the old master would be lost after a late promotion.
-                    if not self._sentinel(sentinel_of(helper)).flags & CHANGING:
-                        return "", "the sentinel aborted the failover before a replica was promoted."
-                    renew = time.monotonic() + pause / 2
-                    self.call(old, "CLIENT", "PAUSE", round(pause * 1000), "WRITE")
-                time.sleep(QUICK_SECONDS)
-        except NodeError as error:
-            # INPROG, NOGOODSLAVE: the sentinel says it.
-            return "", str(error)
-        finally:
-            self.call(old, "CLIENT", "UNPAUSE")
+                if new or not pending:
+                    return new
+            except NodeError as error:
+                if not error.gone:
+                    raise
+                pending = str(error)
+            if time.monotonic() > until:
+                raise HandoverFailed(
+                    f"The result of the failover of {old} is unknown ({pending}). Writes to {old} stay paused for up to "
+                    f"{PAUSE_SECONDS:.0f} s. Check the sentinels, then run again."
+                )
+            time.sleep(QUICK_SECONDS)
+
+    def _pending_failover(self, old: str, sentinels: list[str]) -> str:
+        """Why a promotion cannot be ruled out, or "". During a long pause, any sentinel may start a failover of its own."""
+        for one in map(self._sentinel, sentinels):
+            if one.error or one.flags & {*CHANGING, "o_down"} or one.master != self.servers[old].address:
+                return one.error or f"{sentinel_of(one.name)} reports a failover"
+        return ""
 
     def _in_sync(self, old: str, replicas: list[str], until: float) -> bool:
-        """Whether all replicas have what the master has, now that it takes no more."""
+        """Whether all replicas reach the offset of the paused master in time."""
         while time.monotonic() < until:
-            offset = self._server(old).offset
-            if all(one.link_up and one.offset >= offset for one in map(self._server, replicas)):
+            master = self._server(old)
+            if not master.error and all(
+                one.link_up and one.offset >= master.offset for one in map(self._server, replicas)
+            ):
                 return True
             time.sleep(QUICK_SECONDS)
         return False
