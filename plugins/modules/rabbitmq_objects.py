@@ -110,6 +110,14 @@ options:
       priority: {description: Only the matching policy with the highest priority applies., type: int, default: 0}
       definition: {description: "The keys and values that the policy sets. Required unless O(policies[].state=absent).", type: dict}
       state: {description: Whether the policy should exist., type: str, choices: [present, absent], default: present}
+  accept_message_loss:
+    description: >-
+      Names of queues that may get a new or lower length, size or time limit while they hold messages. For any other such
+      queue, the module fails before it changes a policy, or warns in check mode.
+    type: list
+    elements: str
+    default: []
+    version_added: "0.2.0"
 extends_documentation_fragment: [sutazai.platform.rabbitmq]
 attributes:
   check_mode: {support: full, description: Reports the planned changes.}
@@ -167,6 +175,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.api impo
     CommandFailed,
     CommandLine,
 )
+from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.limits import message_loss
 
 QUEUE_TYPES = ["quorum", "classic", "stream"]
 STATE = {"type": "str", "choices": ["present", "absent"], "default": "present"}
@@ -191,6 +200,7 @@ ARGUMENTS = {
             "state": STATE,
         },
     },
+    "accept_message_loss": {"type": "list", "elements": "str", "default": []},
     "ignored_vhosts": {"type": "list", "elements": "str", "default": []},
     "users": {
         "type": "list",
@@ -282,6 +292,10 @@ def main() -> None:
                     changes=changes,
                 )
         live = read(api)
+        if loss := message_loss(api, live["policies"], wanted["policies"], wanted["accept_message_loss"]):
+            if not module.check_mode:
+                module.fail_json(msg=loss, changes=changes, changed=bool(changes))
+            module.warn(loss)
         planned = model.plan(live, wanted)
         if wanted["cluster_name"]:
             planned += model.plan_name(api.get(model.CLUSTER_NAME)["name"], wanted["cluster_name"])

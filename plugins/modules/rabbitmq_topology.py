@@ -174,6 +174,14 @@ options:
     type: list
     elements: str
     default: []
+  accept_message_loss:
+    description: >-
+      Names of queues that may get a new or lower length, size or time limit while they hold messages. For any other such
+      queue, the module fails before it changes a policy, or warns in check mode.
+    type: list
+    elements: str
+    default: []
+    version_added: "0.2.0"
 extends_documentation_fragment: [sutazai.platform.rabbitmq]
 attributes:
   check_mode: {support: full, description: Reports the planned changes.}
@@ -252,6 +260,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.api impo
     ApiRefused,
     ApiUnreachable,
 )
+from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.limits import message_loss
 from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.objects import Change, without_vhosts
 from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.online import all_queues
 
@@ -325,6 +334,7 @@ ARGUMENTS = {
     "mirrored": {"type": "bool", "default": False},
     "group_size": {"type": "int", "default": 3},
     "ignore": {"type": "list", "elements": "str", "default": ["^celery", "pidbox", "^federation"]},
+    "accept_message_loss": {"type": "list", "elements": "str", "default": []},
     "ignored_vhosts": {"type": "list", "elements": "str", "default": []},
 }
 
@@ -410,6 +420,10 @@ def main() -> None:
         }
         if plan.conflicts and not module.check_mode:
             module.fail_json(msg="\n".join(plan.conflicts), changes=[], **result)
+        if loss := message_loss(api, live["policies"], topology.policies, wanted["accept_message_loss"]):
+            if not module.check_mode:
+                module.fail_json(msg=loss, changes=[], **result)
+            module.warn(loss)
         if plan.changes and not module.check_mode:
             missing = missing_nodes(api, wanted["nodes"])
             if missing:

@@ -158,10 +158,32 @@ def test_an_agents_tasks_go_to_one_partition(topology):
 
 def test_a_policy_that_takes_dead_letters_away_is_refused(topology, objects):
     run("rabbitmq_topology", **topology)
-    run("rabbitmq_objects", **objects)
+    run("rabbitmq_objects", **objects, accept_message_loss=list(queues()))
     # A policy's change reaches a queue a moment later.
     answer = eventually(lambda: (said := run("rabbitmq_topology", **topology)).get("failed") and said)
     assert "the policy length in vhost sutazai-test overrides" in answer["msg"]
+
+
+def test_a_new_limit_deletes_dead_letters_only_with_consent(topology):
+    topology["partitions"] = []
+    run("rabbitmq_topology", **topology)
+    for _ in range(5):
+        assert publish("dead-letters")
+    eventually(lambda: queues()["dead-letters"]["messages"] == 5)
+    policies = api("GET", f"policies/{VHOST}")
+    topology["dead_letters_max_messages"] = 2
+    own = {"policies": [{"name": "own", "vhost": VHOST, "pattern": "^dead", "definition": {"max-length": 2}}]}
+    error = f"dead-letters in vhost {VHOST} holds 5 messages and would get a new or lower limit: max-length 2."
+    for module, arguments in (("rabbitmq_topology", topology), ("rabbitmq_objects", own)):
+        assert error in run(module, **arguments)["msg"]
+        checked = run(module, check=True, **arguments)
+        assert not checked.get("failed")
+        assert error in str(checked["warnings"])
+    assert api("GET", f"policies/{VHOST}") == policies
+
+    assert run("rabbitmq_topology", **topology, accept_message_loss="other,dead-letters")["changed"]
+    eventually(lambda: queues()["dead-letters"]["messages"] == 2)
+    assert run("rabbitmq_topology", **topology | {"dead_letters_max_messages": 3})["changed"]
 
 
 def test_a_queue_of_another_type_is_refused(topology):

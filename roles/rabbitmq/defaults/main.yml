@@ -71,6 +71,7 @@ rabbitmq_dead_letters: dead-letters
 rabbitmq_dead_letters_max_bytes: 1073741824
 rabbitmq_dead_letters_max_messages: 10000
 rabbitmq_dead_letters_expiry_seconds: 1209600
+rabbitmq_accept_message_loss: []
 rabbitmq_delivery_limit: 20
 rabbitmq_mirrored_queues: false
 

@@ -520,6 +520,13 @@ argument_specs:
         description: Time after which a dead letter is deleted, in seconds. The default is 14 days. V(0) means no expiry.
         type: int
         default: 1209600
+      rabbitmq_accept_message_loss: &rabbitmq_accept_message_loss
+        description: >-
+          Names of queues, in any virtual host, that may get a new or lower length, size or time limit while they hold messages. RabbitMQ deletes the
+          messages that exceed the limit. For any other such queue, the role fails before the change. Set it with C(-e) for one run.
+        type: list
+        elements: str
+        default: []
       rabbitmq_delivery_limit: &rabbitmq_delivery_limit
         description: Maximum number of redeliveries from a quorum queue before a message is dead-lettered.
         type: int
@@ -704,6 +711,7 @@ argument_specs:
       rabbitmq_users: *rabbitmq_users
       rabbitmq_absent_users: *rabbitmq_absent_users
       rabbitmq_policies: *rabbitmq_policies
+      rabbitmq_accept_message_loss: *rabbitmq_accept_message_loss
       rabbitmq_health_timeout_seconds: *rabbitmq_health_timeout_seconds
   export:
     short_description: Export the live objects as role variables

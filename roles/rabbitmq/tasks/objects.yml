@@ -11,6 +11,7 @@
     cluster_name: "{{ rabbitmq_cluster_name }}"
     default_queue_type: "{{ rabbitmq_default_queue_type }}"
     vhosts: "{{ rabbitmq_vhosts }}"
+    accept_message_loss: "{{ rabbitmq_accept_message_loss }}"
     ignored_vhosts: "{{ __rabbitmq_application_vhosts }}"
     users: "{{ [__rabbitmq_administrator] + rabbitmq_users + __rabbitmq_client_users }}"
     absent_users: "{{ rabbitmq_absent_users }}"

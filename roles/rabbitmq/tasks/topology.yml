@@ -20,6 +20,7 @@
     mirrored: "{{ rabbitmq_mirrored_queues }}"
     group_size: "{{ rabbitmq_quorum_group_size }}"
     ignore: "{{ rabbitmq_topology_ignore }}"
+    accept_message_loss: "{{ rabbitmq_accept_message_loss }}"
     ignored_vhosts: "{{ __rabbitmq_application_vhosts }}"
   register: __rabbitmq_topology
   run_once: true
