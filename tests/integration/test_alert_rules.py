@@ -24,13 +24,20 @@ ALERTS = {
     if "alert" in rule
 }
 FILES = {name: str(path) for path in RULES.glob("*.yml") for name in re.findall(r"- alert: (\w+)", path.read_text())}
+needs_promtool = pytest.mark.skipif(
+    not shutil.which("promtool"), reason="no promtool: install Debian's package prometheus"
+)
 
 
-@pytest.mark.skipif(not shutil.which("promtool"), reason="no promtool: install Debian's package prometheus")
+def run_promtool(*suites: Path) -> None:
+    done = subprocess.run(["promtool", "test", "rules", *suites], capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+@needs_promtool
 @pytest.mark.parametrize("path", sorted(TESTS.glob("*.yml")), ids=lambda path: path.stem)
 def test_alerts_say_what_happened_and_nothing_else(path):
-    done = subprocess.run(["promtool", "test", "rules", path], capture_output=True, text=True, check=False)
-    assert done.returncode == 0, done.stdout + done.stderr
+    run_promtool(path)
 
 
 def samples(course: str, interval: int, end: int) -> str:
@@ -76,7 +83,7 @@ def promtool_test(name: str, case: dict, interval: int) -> dict:
     return {"name": name, "interval": f"{interval}s", "input_series": series, "promql_expr_test": checks}
 
 
-@pytest.mark.skipif(not shutil.which("promtool"), reason="no promtool: install Debian's package prometheus")
+@needs_promtool
 @pytest.mark.parametrize("interval", [5, 10, 45, 60])
 def test_alerts_hold_at_each_permitted_interval(interval, tmp_path):
     """promtool evaluates every rule at every step. So a case gets all rule files only at the longest interval."""
@@ -87,13 +94,10 @@ def test_alerts_hold_at_each_permitted_interval(interval, tmp_path):
     for number, (files, tests) in enumerate(suites.items()):
         suite = {"rule_files": sorted(set(files)), "evaluation_interval": f"{interval}s", "tests": tests}
         (tmp_path / f"{number}.yml").write_text(yaml.safe_dump(suite))
-    done = subprocess.run(
-        ["promtool", "test", "rules", *tmp_path.glob("*.yml")], capture_output=True, text=True, check=False
-    )
-    assert done.returncode == 0, done.stdout + done.stderr
+    run_promtool(*tmp_path.glob("*.yml"))
 
 
-@pytest.mark.skipif(not shutil.which("promtool"), reason="no promtool: install Debian's package prometheus")
+@needs_promtool
 @pytest.mark.parametrize(
     ("alert", "counter"),
     [
@@ -114,8 +118,7 @@ def test_two_isolated_failures_raise_no_alert(alert, counter, tmp_path):
     ]
     path = tmp_path / "suite.yml"
     path.write_text(yaml.safe_dump({"rule_files": [FILES[alert]], "evaluation_interval": "10s", "tests": tests}))
-    done = subprocess.run(["promtool", "test", "rules", path], capture_output=True, text=True, check=False)
-    assert done.returncode == 0, done.stdout + done.stderr
+    run_promtool(path)
 
 
 def test_each_alert_was_seen_to_fire_and_to_be_silent():
