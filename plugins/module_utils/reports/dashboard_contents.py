@@ -18,7 +18,7 @@ BEHIND = (
 MODELS_QUEUE = '{job="ollama",proxy=~"queue-.*"}'
 GATEWAYS = '{proxy="gateways"}'
 FABIO_UPSTREAMS = '{job="gateway",envoy_cluster_name=~".*fabio"}'
-WORKER_POOLS = '{service=~"workers/.+"}'
+WORKER_POOLS = 'service=~"workers/.+"'
 ON_PRIMARY = "and sutazai_neo4j_holds_lock == 1"
 
 OVERVIEW = Dashboard(
@@ -501,18 +501,18 @@ WORKERS = Dashboard(
             [
                 Panel(
                     "Concurrency",
-                    {"{{service}}": f"max by (service) (sutazai_autoscaler_running_replicas{WORKER_POOLS})"},
+                    {"{{service}}": f"max by (service) (sutazai_autoscaler_running_replicas{{{WORKER_POOLS}}})"},
                     description="The sum over all hosts, for each pool that the autoscaler scales.",
                 ),
                 Panel(
                     "Concurrency limit",
-                    {"{{service}}": f"max by (service) (sutazai_autoscaler_max_replicas{WORKER_POOLS})"},
+                    {"{{service}}": f"max by (service) (sutazai_autoscaler_max_replicas{{{WORKER_POOLS}}})"},
                 ),
                 *(
                     Panel(
                         title,
                         {
-                            "{{service}}": f'max by (service) (sutazai_autoscaler_metric_per_replica{{service=~"workers/.+",metric=~"{metric}.*"}})'
+                            "{{service}}": f'max by (service) (sutazai_autoscaler_metric_per_replica{{{WORKER_POOLS},metric=~"{metric}.*"}})'
                         },
                         unit,
                     )
