@@ -2,14 +2,14 @@
 - name: Write the Prometheus password files
   sutazai.platform.files:
     files: "{{ __prometheus_secret_files }}"
-    look_for: ["{{ __prometheus_ui_notice }}", "{{ __prometheus_react_directory }}/asset-manifest.json"]
-  register: __prometheus_web_ui
   diff: false
   no_log: true
 
-- name: Write the Prometheus configuration and alert rules
+- name: Write the Prometheus configuration and alert rules, and detect the web UI
   sutazai.platform.files:
     files: "{{ __prometheus_files }}"
+    look_for: ["{{ __prometheus_ui_notice }}", "{{ __prometheus_react_directory }}/asset-manifest.json"]
+  register: __prometheus_web_ui
 
 - name: Redirect the alerts' graph links to the classic web UI
   sutazai.platform.files:
