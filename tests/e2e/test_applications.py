@@ -70,6 +70,12 @@ def test_only_a_route_with_its_own_authentication_needs_no_key(edge):
         assert edge.request("GET", f"/apps/{path}", Authorization="Bearer own")[0] == 401
 
 
+@pytest.mark.parametrize("path", ["/report%231", "/a%2520b?c=%23", "/%25%32%65%25%32%65/api/", "/%41,%7e"])
+def test_the_authorized_service_receives_the_clients_path(edge, path):
+    response = get(edge, f"shop/planner{path}", Authorization="Bearer own", **{"X-Sutazai-Route": "/apps/shop/api"})
+    assert (response["role"], response["path"]) == ("plans", path)
+
+
 @pytest.mark.usefixtures("member")
 def test_prometheus_knows_the_replicas_of_services_without_a_route(platform):
     def running() -> dict[str, str]:

@@ -54,7 +54,7 @@ class Listener:
 
     def _exchange(self, method: str, target: str, headers: Headers, content: bytes) -> tuple[int, str]:
         try:
-            self._connection.putrequest(method, target)
+            self._connection.putrequest(method, target, skip_host="Host" in dict(headers))
             for name, value in (*headers, ("Content-Length", str(len(content)))):
                 self._connection.putheader(name, value)
             self._connection.endheaders(content)
@@ -207,10 +207,11 @@ class Edge:
     def _haproxy(self, table: dict, gateway_port: int, gateway_status_port: int) -> int:
         port, status_port, peers_port = free_ports(3)
         configuration, log = self.directory / "haproxy.cfg", self.directory / "haproxy.log"
+        fabio = {f"fabio-{number}": host for number, host in enumerate(self._fabio)}
         inventory = {
             "inventory_hostname": "lb-1",
-            "groups": {"load_balancers": ["lb-1"], "gateways": ["gateway-1"]},
-            "hostvars": {"gateway-1": {"platform_address": HOST}},
+            "groups": {"load_balancers": ["lb-1"], "gateways": ["gateway-1"], "fabio": list(fabio)},
+            "hostvars": {"gateway-1": {"platform_address": HOST}, **fabio},
             "platform_address": HOST,
             "applications": self._applications,
             "platform_identity_keys": [SIGNING_KEY],

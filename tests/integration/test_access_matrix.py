@@ -201,7 +201,8 @@ def backends(tmp_path_factory) -> Iterator[Backends]:
 @pytest.fixture(scope="module", params=ENGINES)
 def edge(request, tmp_path_factory, backends) -> Iterator[Edge]:
     with contextlib.ExitStack() as stack:
-        yield Edge(tmp_path_factory.mktemp(request.param), stack, request.param, routing_table(backends.fabio.port))
+        table, fabio = routing_table(backends.fabio.port), [{"fabio_port": backends.fabio.port}]
+        yield Edge(tmp_path_factory.mktemp(request.param), stack, request.param, table, fabio=fabio)
 
 
 Responses = dict[str, tuple[int, str]]

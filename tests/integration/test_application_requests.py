@@ -129,7 +129,7 @@ def start_fabio(directory: Path, stack: contextlib.ExitStack) -> int:
         "degraded": [*closed, silent_port(stack), first],
         "down": closed,
         # The table is then larger than one buffer of HAProxy.
-        **{f"agent-{number}": [first, second] for number in range(100)},
+        **{f"agent-{number}": [first, second] for number in range(200)},
     }
     routes = [role.value("__fabio_relay_routes"), role.value("__fabio_turn_settings")["route"]]
     routes += [route(service, each) for service, ports in services.items() for each in ports]
@@ -195,6 +195,7 @@ def test_the_service_sees_the_public_address_and_the_real_client(client: Client)
     assert (seen["path"], seen["host"], seen["x-forwarded-prefix"]) == ("/", "edge.example", "/apps/shop/api")
     assert (seen["x-real-ip"], seen["x-forwarded-proto"]) == (HOST, "https")
     assert not {"forwarded", "x-forwarded-port", "x-api-key", "x-sutazai-identity"} & set(seen)
+    assert not {"x-sutazai-route", "x-sutazai-path"} & set(seen)
 
 
 @pytest.mark.parametrize(
@@ -243,6 +244,12 @@ def test_a_path_cannot_leave_a_service_that_needs_no_key(client: Client, path: s
     assert client.post("/apps/shop/open/", X_API_Key="wrong")[0] == 200
     assert client.post("/apps/shop/api/", X_API_Key="wrong")[0] == 401
     assert client.post(f"/apps/shop/open/{path}", X_API_Key="wrong")[0] == 400
+
+
+@pytest.mark.parametrize("path", ["/files/report%231", "/f/a%2520b?c=%23", "/%25%32%65%25%32%65/api/admin", "/%41,%7e"])
+def test_the_service_receives_the_clients_path(client: Client, path: str) -> None:
+    seen = client.post(f"/apps/shop/open{path}", X_API_Key="wrong")[1]
+    assert (seen["x-forwarded-prefix"], seen["path"]) == ("/apps/shop/open", path)
 
 
 def test_another_route_with_strip_path_does_not_lead_to_an_application(client: Client) -> None:

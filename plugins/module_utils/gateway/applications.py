@@ -85,6 +85,10 @@ def routes_of(application: Application) -> list[Route]:
     ]
 
 
+def fabio_port(host: Mapping[str, Any]) -> int:
+    return int(host.get("fabio_port", 9999))
+
+
 def service_of(application: Application, fabio: Mapping[str, Any]) -> Service:
     secure = is_on(fabio.get("fabio_tls_enabled", True))
     return Service(
@@ -133,10 +137,7 @@ def read(document: Any, applications: Any = None, fabio: Iterable[Mapping[str, A
 def extended(table: Table, applications: Sequence[Application], fabio: Sequence[Mapping[str, Any]]) -> Table:
     if not fabio:
         raise invalid("The gateways reach applications through Fabio.", "Add hosts to the group fabio.")
-    hosts = tuple(
-        Host(str(host.get("fabio_address") or host["platform_address"]), int(host.get("fabio_port", 9999)))
-        for host in fabio
-    )
+    hosts = tuple(Host(str(host.get("fabio_address") or host["platform_address"]), fabio_port(host)) for host in fabio)
     return Table(
         {**table.upstreams, UPSTREAM: Upstream(UPSTREAM, hosts)},
         {**table.services, **{each.route: service_of(each, fabio[0]) for each in applications}},

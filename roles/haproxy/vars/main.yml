@@ -22,6 +22,8 @@ __haproxy_version: "{{ __haproxy_rendered | hash('sha256') }}"
 
 __haproxy_callers: "{{ haproxy_routes.consumers | default([], true) }}"
 __haproxy_applications: "{{ applications | default([]) | sutazai.platform.application_paths }}"
+__haproxy_fabio_hosts: "{{ groups['fabio'] | default([]) }}"
+__haproxy_fabio_bypasses: "{{ haproxy_routes | sutazai.platform.fabio_bypasses(__haproxy_fabio_hosts | map('extract', hostvars)) }}"
 __haproxy_identity_key: "{{ query('sutazai.platform.identity_keys') | first }}"
 # Of all load balancers in the play, so that a new one does not get a different key either.
 __haproxy_unknown_keys: >-
@@ -67,6 +69,12 @@ __haproxy_ambiguous_path:
   status: 400
   detail: &ambiguous The path contains an encoded slash, a backslash, a dot segment, an invalid escape or another character that is not allowed.
   error: {message: *ambiguous, type: invalid_request_error, param: null, code: invalid_path}
+__haproxy_unstable_path:
+  type: about:blank
+  title: Bad Request
+  status: 400
+  detail: &unstable On this route, a path cannot contain an encoded question mark, an encoded number sign or a double encoding.
+  error: {message: *unstable, type: invalid_request_error, param: null, code: invalid_path}
 __haproxy_path_maximum_bytes: 2048
 __haproxy_long_path:
   type: about:blank
