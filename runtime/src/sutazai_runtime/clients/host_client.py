@@ -54,9 +54,10 @@ class HostClient:
             self._client, self._certificate_of = self._made(), certificate_of
         return self._client
 
-    def _written_at(self) -> float:
-        """When the certificate was written that this host shows."""
-        return self._settings.cert_file.stat().st_mtime if self._settings.cert_file else 0.0
+    def _written_at(self) -> list[int]:
+        """During a CA rotation, a server can get its new certificate before this host does, so the CA bundle counts too."""
+        files = (self._settings.ca_file, self._settings.cert_file) if self._tls else ()
+        return [file.stat().st_mtime_ns for file in files if file]
 
     def _made(self) -> httpx.Client:
         context = None
