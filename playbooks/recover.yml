@@ -26,12 +26,15 @@
              else 'A recovery needs every host and every step. Run it without --limit and --tags.'
              if ansible_limit is defined or ansible_run_tags | list != ['all'] or ansible_skip_tags | length > 0 else '' }}
 
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
 - name: Check the inventory before the recovery
   ansible.builtin.import_playbook: preflight.yml
   vars:
     __preflight_hosts: []
 
-- name: Plan the recovery and restore the quorums
+- name: Plan the recovery
   hosts: all
   become: true
   gather_facts: false
@@ -39,7 +42,7 @@
   vars:
     __lost: *lost
     __marker: &marker /var/lib/sutazai-recovering
-    __clusters: [consul_servers, postgresql, redis, rabbitmq, swarm_managers]
+    __clusters: [consul_servers, postgresql, redis, application_redis, rabbitmq, swarm_managers]
   module_defaults:
     sutazai.platform.recovery_info: &connection
       address: "{{ platform_address }}"
@@ -53,8 +56,12 @@
       redis_master_name: "{{ redis_sentinel_master_name | default(omit) }}"
       redis_username: "{{ redis_admin_user | default(omit) }}"
       redis_password: "{{ redis_admin_password | default(omit) }}"
-    sutazai.platform.recovery_step: *connection
+      application_redis: "{{ __application_redis_logins | default([]) }}"
   tasks:
+    - name: List the applications' Redis servers
+      ansible.builtin.include_role: {name: sutazai.platform.application_redis, tasks_from: logins}
+      when: "'application_redis' in group_names and applications | default([], true) | length > 0"
+
     - name: Read each host's state in its clusters
       sutazai.platform.recovery_info:
         clusters: "{{ [] if inventory_hostname in __lost else __clusters | select('in', group_names) | list }}"
@@ -66,6 +73,18 @@
     - name: Print the plan and check its confirmation
       ansible.builtin.import_tasks: parts/recover/confirm.yml
 
+- name: Check the new machines
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__preflight_hosts: *lost}
+
+- name: Restore the quorums
+  hosts: all
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  vars: {__lost: *lost, __marker: *marker}
+  module_defaults: {sutazai.platform.recovery_step: *connection}
+  tasks:
     - name: Run the plan's steps in order
       ansible.builtin.include_tasks: parts/recover/step.yml
       loop: "{{ __recover_plan.steps }}"
@@ -86,6 +105,9 @@
 
 - name: Install the new machines and verify the platform
   ansible.builtin.import_playbook: site.yml
+  vars:
+    __recover_lost: *lost
+    qdrant_replace_member: "{{ inventory_hostname if inventory_hostname in __recover_lost else '' }}"
 
 - name: Finish the recovery
   hosts: all

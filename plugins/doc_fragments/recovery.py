@@ -49,4 +49,14 @@ options:
   redis_password:
     description: Password of O(redis_username).
     type: str
+  application_redis:
+    description: The applications' Redis servers on this host.
+    type: list
+    elements: dict
+    default: []
+    suboptions:
+      name: {description: Name of the application., type: str, required: true}
+      port: {description: TLS port of the server., type: int, required: true}
+      sentinel_port: {description: TLS port of the sentinel., type: int, required: true}
+      password: {description: Password of the user C(admin)., type: str, required: true}
 """

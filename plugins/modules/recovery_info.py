@@ -16,7 +16,7 @@ options:
     description: Inventory groups of the clusters to inspect.
     type: list
     elements: str
-    choices: [consul_servers, postgresql, redis, rabbitmq, swarm_managers]
+    choices: [consul_servers, postgresql, redis, application_redis, rabbitmq, swarm_managers]
     default: []
   marker:
     description: File that exists on a new machine while an unfinished recovery installs it. It lists that recovery's lost hosts.

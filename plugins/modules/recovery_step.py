@@ -16,7 +16,7 @@ options:
   cluster:
     description: Inventory group of the cluster.
     type: str
-    choices: [consul_servers, postgresql, redis, rabbitmq, swarm_managers]
+    choices: [consul_servers, postgresql, redis, application_redis, rabbitmq, swarm_managers]
     required: true
   action:
     description: The step's action.
@@ -70,7 +70,7 @@ def main() -> None:
     try:
         deleted = None if module.check_mode else code.ACTIONS[action](module, **module.params["arguments"])
     except ERRORS as error:
-        module.fail_json(msg=f"{title}, step {action}: {error}\nFix the cause, and run recover.yml again.")
+        module.fail_json(msg=f"{title}, step {action}: {error}\nFix the cause, and run the playbook again.")
     module.exit_json(changed=True, deleted=deleted or [])
 
 

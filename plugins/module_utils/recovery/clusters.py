@@ -7,6 +7,7 @@ from typing import Any
 
 from ansible_collections.sutazai.platform.plugins.module_utils.consul.api import Refused, Unreachable
 from ansible_collections.sutazai.platform.plugins.module_utils.recovery import (
+    application_redis,
     consul,
     postgresql,
     rabbitmq,
@@ -22,6 +23,7 @@ CLUSTERS: dict[str, tuple[str, Any]] = {
     "consul_servers": ("Consul", consul),
     "postgresql": ("PostgreSQL", postgresql),
     "redis": ("Redis", redis),
+    "application_redis": ("Applications' Redis", application_redis),
     "rabbitmq": ("RabbitMQ", rabbitmq),
     "swarm_managers": ("Swarm", swarm),
 }
@@ -39,4 +41,15 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "redis_master_name": {"type": "str", "default": "redis"},
     "redis_username": {"type": "str", "default": "admin"},
     "redis_password": {"type": "str", "no_log": True},
+    "application_redis": {
+        "type": "list",
+        "elements": "dict",
+        "default": [],
+        "options": {
+            "name": {"type": "str", "required": True},
+            "port": {"type": "int", "required": True},
+            "sentinel_port": {"type": "int", "required": True},
+            "password": {"type": "str", "required": True, "no_log": True},
+        },
+    },
 }

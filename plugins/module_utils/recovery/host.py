@@ -3,12 +3,12 @@
 
 from __future__ import annotations
 
-import os
 import time
 from collections.abc import Callable
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.sutazai.platform.plugins.module_utils.common import durable
 from ansible_collections.sutazai.platform.plugins.module_utils.common.commands import ask
 from ansible_collections.sutazai.platform.plugins.module_utils.recovery.model import RecoveryError
 
@@ -24,10 +24,8 @@ def run(module: AnsibleModule, *command: str) -> str:
 
 def write_like_directory(path: Path, content: str) -> None:
     """Writes a file that belongs to the owner of its directory."""
-    path.write_text(content, encoding="utf-8")
     owner = path.parent.stat()
-    os.chown(path, owner.st_uid, owner.st_gid)
-    path.chmod(0o644)
+    durable.write(path, content, 0o644, (owner.st_uid, owner.st_gid))
 
 
 def wait_until(condition: Callable[[], object], failure: str) -> None:

@@ -20,18 +20,22 @@ from ansible_collections.sutazai.platform.plugins.module_utils.recovery.model im
 
 Groups = Mapping[str, Sequence[str]]
 #: Clusters of which no other host keeps state, so site.yml can create them again.
-INDEPENDENT = ("redis", "rabbitmq")
+INDEPENDENT = ("redis", "application_redis", "rabbitmq")
 #: Data of which every host of the group has a copy.
 COPIED = {
     "backup": "PostgreSQL's backups and WAL archive on the platform's hosts.",
     "registry": "The registry's images. The agents' image is built again; push your own images again.",
     "monitoring": "Prometheus' metrics and Alertmanager's silences.",
+    "victoriametrics": "The metrics in VictoriaMetrics.",
+    "tracing": "The stored traces.",
+    "logs": "The stored logs.",
     "neo4j": "Neo4j's databases. Restore a backup afterwards.",
 }
 #: Data that may exist on one host only.
 UNSHARED = {
     "chroma": "The Chroma collections on {}. Restore a backup afterwards.",
     "qdrant": "The Qdrant shards that had replicas only on {}.",
+    "grafana": "The users and dashboards that were created in Grafana on {}.",
     "agents": "The applications' local volumes on {}.",
 }
 
@@ -56,6 +60,15 @@ def _check_hosts(found: Mapping[str, Facts], lost: Sequence[str]) -> None:
             )
     if problems:
         raise RecoveryError("\n".join(problems))
+
+
+def _check_qdrant(members: Sequence[str], lost: Sequence[str]) -> None:
+    """Without a Qdrant leader, the installation would stop before the workers, Fabio and the applications."""
+    if 0 < len(set(members) - set(lost)) <= len(members) // 2:
+        raise RecoveryError(
+            "Qdrant has lost its majority, which this playbook cannot restore. Empty the inventory group qdrant to "
+            "recover the other components; see docs/disaster-recovery.md#qdrant."
+        )
 
 
 def _other_losses(groups: Groups, lost: Sequence[str]) -> list[str]:
@@ -85,6 +98,7 @@ def recovery_plan(
 ) -> dict[str, Any]:
     """`found` has the result of recovery_info for every host. Raises RecoveryError."""
     _check_hosts(found, lost)
+    _check_qdrant(groups.get("qdrant", ()), lost)
     waiting = [name for name in lost if found[name].get("unreachable")]
     if any(_is_resumed(found[name], lost) for name in lost):
         return {"report": [], "steps": [], "code": "", "resumed": True, "unreachable": waiting}

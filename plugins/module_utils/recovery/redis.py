@@ -22,8 +22,7 @@ SLOTS = 16384
 Command = list[str]
 
 
-def _call(module: AnsibleModule, address: str, port: str, *words: str) -> str:
-    given = module.params
+def call(given: Facts, address: str, port: str, *words: str) -> str:
     login = {"username": given["redis_username"], "password": given["redis_password"], "connect_timeout_seconds": 20}
     tls = {"tls": True, **{key: given[key] for key in ("ca_file", "cert_file", "key_file")}}
     name = f"Redis at {address}:{port}"
@@ -32,17 +31,21 @@ def _call(module: AnsibleModule, address: str, port: str, *words: str) -> str:
 
 
 def inspect(module: AnsibleModule) -> dict[str, Any]:
-    address, master_name = module.params["address"], module.params["redis_master_name"]
-    port, sentinel_port = str(module.params["redis_port"]), str(module.params["redis_sentinel_port"])
-    info = parse_info(_call(module, address, port, "INFO"))
+    return inspect_server(module.params)
+
+
+def inspect_server(given: Facts) -> dict[str, Any]:
+    address, master_name = given["address"], given["redis_master_name"]
+    port, sentinel_port = str(given["redis_port"]), str(given["redis_sentinel_port"])
+    info = parse_info(call(given, address, port, "INFO"))
     facts = {
         "master": info["role"] == "master",
         "offset": int(info.get("slave_repl_offset") or info["master_repl_offset"]),
         "server": [address, port],
     }
     if info["cluster_enabled"] == "1":
-        return facts | {"nodes": _call(module, address, port, "CLUSTER", "NODES")}
-    monitored = f"name={master_name}," in _call(module, address, sentinel_port, "INFO", "sentinel")
+        return facts | {"nodes": call(given, address, port, "CLUSTER", "NODES")}
+    monitored = f"name={master_name}," in call(given, address, sentinel_port, "INFO", "sentinel")
     return facts | {"master_name": master_name, "monitored": monitored, "sentinel": [address, sentinel_port]}
 
 
@@ -120,7 +123,7 @@ def _plan_cluster(cluster: Cluster) -> tuple[str, list[str], list[Command]]:
 
 def send(module: AnsibleModule, commands: list[Command]) -> None:
     for command in commands:
-        _call(module, *command)
+        call(module.params, *command)
 
 
 ACTIONS = {"send": send}

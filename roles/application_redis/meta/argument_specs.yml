@@ -64,3 +64,11 @@ argument_specs:
   drain:
     short_description: Stop this host's servers and sentinels, after replicas have replaced its masters
     options: *options
+  spare:
+    short_description: Check that each application's Redis is available without one member
+    options:
+      <<: *options
+      application_redis_spared_member:
+        description: The member that may be down.
+        type: str
+        required: true

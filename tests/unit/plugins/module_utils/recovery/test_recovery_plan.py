@@ -7,7 +7,9 @@ from ansible_collections.sutazai.platform.plugins.filter.recovery_plan import re
 
 BLANK = {"installed": False, "recovering": []}
 STANDBY = {"scope": "pg", "primary": False, "timeline": 1, "position": 10, "replayed_at": "12:00", "quorum": 0}
+REPLICA = {"master": False, "offset": 1, "server": ["address", "port"], "monitored": False}
 FACTS = {
+    "application_redis": {"instances": {"shop": REPLICA, "blog": REPLICA}},
     "consul_servers": {"node_id": "id"},
     "rabbitmq": {"major_version": 4, "khepri": False},
     "swarm_managers": {"has_log": True},
@@ -38,6 +40,7 @@ def steps(planned):
         ({"hosts": {"a": {"failed": True, "msg": "no Python"}}}, "Cannot read the state of a: no Python"),
         ({"c": {"error": "timed out"}}, "RabbitMQ: Cannot read the state of c: timed out"),
         ({"c": {"khepri": True}}, "Khepri"),
+        ({"groups": {"qdrant": list("abc")}}, "Qdrant has lost its majority"),
     ],
 )
 def test_refusals(arguments, problem):
@@ -134,3 +137,10 @@ def test_the_code_changes_with_the_announced_losses():
         "  Lost: PostgreSQL's backups and WAL archive on the platform's hosts.",
     ]
     assert plain["code"] != with_backups["code"]
+
+
+def test_each_application_continues_from_its_own_best_redis():
+    own = {"instances": {"shop": REPLICA | {"offset": 0}, "blog": REPLICA | {"master": True}}}
+    planned = plan("application_redis", lost="a", b=own)
+    assert "For blog, b is the master and stays the master. For shop, c is promoted" in planned["report"][0]
+    assert [step["arguments"]["application"] for step in planned["steps"]] == ["shop"]
