@@ -3,22 +3,30 @@
 # they have changed. The playbook is idempotent: if it is interrupted, run it again. For a machine with a different name, use scale.yml.
 #   -e replace_host=redis-3  required: the host's inventory name
 - name: Validate the replacement options
-  hosts: localhost
-  connection: local
+  hosts: all # --limit would skip a play on localhost
   gather_facts: false
+  any_errors_fatal: true
   become: false
+  tags: [always]
   tasks:
     - name: Validate replace_host
       ansible.builtin.assert:
         that: __problem == ''
         quiet: true
         fail_msg: "replace_host is {{ __problem }}. Nothing was changed."
+      run_once: true # noqa: run-once[task] the same for all hosts
       vars:
         __removed: "{{ hostvars[replace_host].group_names | select('match', '.*_removed$') | join(', ') }}"
+        __clusters: "{{ hostvars[replace_host].group_names | intersect(['rabbitmq', 'redis', 'application_redis', 'postgresql']) }}"
+        __left_out: >-
+          {{ (__clusters + ['consul_servers', 'swarm_managers']) | select('in', groups) | map('extract', groups) | flatten | union([replace_host])
+             | difference(ansible_play_hosts_all) | sort | join(', ') }}
         __problem: >-
           {{ 'not set. Pass the host name with -e replace_host=HOST' if replace_host is not defined
              else "'" ~ replace_host ~ "', which is not in the inventory. Pass an inventory host name" if replace_host not in groups['all']
-             else "'" ~ replace_host ~ "', which is in " ~ __removed ~ '. Remove the host from that group, or run scale.yml' if __removed else '' }}
+             else "'" ~ replace_host ~ "', which is in " ~ __removed ~ '. Remove the host from that group, or run scale.yml' if __removed
+             else "'" ~ replace_host ~ "', whose replacement needs " ~ __left_out ~ '. Run it without --limit' if __left_out
+             else "'" ~ replace_host ~ "', whose replacement needs every step. Run it without --tags" if ansible_run_tags | list != ['all'] else '' }}
 
 - name: Connect to the new machine
   hosts: "{{ replace_host | default('localhost') }}"
@@ -43,70 +51,28 @@
       become: true
       check_mode: true
       register: __replace_agent
+    - name: Check whether the machine is a Swarm node
+      sutazai.platform.swarm_info:
+      become: true
+      register: __replace_swarm
+      when: group_names | intersect(['swarm_managers', 'agents']) | length > 0
     - name: Clear the cached facts of the old machine
       ansible.builtin.meta: clear_facts
+
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
+- name: Check the inventory and the hosts before the replacement
+  ansible.builtin.import_playbook: preflight.yml
 
 - name: Verify that the clusters are healthy without the host
   ansible.builtin.import_playbook: parts/drain/others.yml
 
-# Gossip lets nobody have the name of a member that has just failed, and Raft counts on the old machine until it is told.
-- name: Remove the old machine from Consul
-  hosts: "{{ (groups['consul_servers'] | default([])) | difference([replace_host | default('')]) }}"
-  become: true
-  gather_facts: false
-  vars:
-    __alive: "{{ hostvars[replace_host].__replace_agent.changed }}"
-    # What the others of each cluster, asked above, hear of it.
-    __missing: >-
-      {%- set missing = [] -%}
-      {%- set groups_of_it = hostvars[replace_host].group_names -%}
-      {%- for group in groups_of_it if group in ['consul_servers', 'rabbitmq', 'redis', 'postgresql'] -%}
-      {%- set asked = hostvars[groups[group] | difference([replace_host]) | first] -%}
-      {%- if group == 'consul_servers' -%}
-        {%- set serves = replace_host.split('.')[0] in asked.__consul_info.servers | map(attribute='name') -%}
-      {%- elif group == 'rabbitmq' -%}
-        {%- set serves = 'rabbit@' ~ replace_host.split('.')[0] in asked.__rabbitmq_health.nodes_running -%}
-      {%- elif group == 'redis' -%}
-        {%- set serves = replace_host not in asked.__redis_spare.unreachable_members + asked.__redis_spare.failed_members -%}
-      {%- else -%}
-        {%- set serves = asked.__patroni_health.members | selectattr('name', 'eq', replace_host) | selectattr('reachable') | list | length > 0 -%}
-      {%- endif -%}
-      {%- set _ = missing.append(group) if not serves -%}
-      {%- endfor -%}
-      {{ missing }}
-  tasks:
-    - name: Fail if the host is still a healthy cluster member
-      ansible.builtin.assert:
-        that: not __alive or __missing | length > 0
-        quiet: true
-        fail_msg: >-
-          {{ replace_host }} is still a healthy member of all its clusters. Nothing was changed. To replace the machine, first run playbooks/drain_host.yml and
-          switch it off. Then start the new machine and run this playbook again. To resume an interrupted replacement, run site.yml.
-      run_once: true # noqa: run-once[task] the same for all
-    - name: Report that the new machine has already joined Consul
-      ansible.builtin.debug:
-        msg: >-
-          {{ replace_host }} is the new machine and already runs Consul, so it is not removed from Consul. It has not yet joined these clusters:
-          {{ __missing | join(', ') }}.
-      run_once: true # noqa: run-once[task] only says something
-      when: __alive
-    - name: Wait until Consul marks the old machine as failed
-      sutazai.platform.consul_cluster_info:
-        token: "{{ platform_consul_management_token }}"
-      register: __replace_members
-      until: replace_host.split('.')[0] not in __replace_members.members.alive
-      retries: 60
-      delay: 1
-      when: not __alive
-    - name: Remove the old machine from Consul's members
-      ansible.builtin.include_role:
-        name: sutazai.platform.consul
-        tasks_from: scale_in
-      vars:
-        consul_servers: "{{ groups['consul_servers'] | difference([replace_host]) }}"
-        consul_removed_servers: ["{{ replace_host }}"]
-        consul_replacing: true
-      when: not __alive
+- name: Verify that the Swarm and the applications' Redis are healthy without the host
+  ansible.builtin.import_playbook: parts/replace/others.yml
+
+- name: Remove the old machine from Consul and the Swarm
+  ansible.builtin.import_playbook: parts/replace/forget.yml
 
 # A RabbitMQ node of that name without data joins anew, a Redis node without data at that address takes the place of the one that is lost,
 # a PostgreSQL member is made from the leader.

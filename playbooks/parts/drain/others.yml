@@ -5,6 +5,7 @@
   hosts: "{{ (groups['consul_servers'] | default([])) | difference([replace_host | default('')]) }}"
   become: true
   gather_subset: [min, network, hardware, virtual]
+  any_errors_fatal: true
   tasks:
     - name: Verify the other Consul servers
       ansible.builtin.include_role:
@@ -18,6 +19,7 @@
   hosts: "{{ (groups['rabbitmq'] | default([])) | difference([replace_host | default('')]) }}"
   become: true
   gather_subset: [min, network, hardware, virtual]
+  any_errors_fatal: true
   tasks:
     - name: Verify the other RabbitMQ nodes
       ansible.builtin.include_role:
@@ -32,6 +34,7 @@
   hosts: "{{ (groups['redis'] | default([])) | difference([replace_host | default('')]) }}"
   become: true
   gather_subset: [min, network, hardware, virtual]
+  any_errors_fatal: true
   tasks:
     - name: Verify the other Redis nodes
       ansible.builtin.include_role:
@@ -45,6 +48,7 @@
   hosts: "{{ (groups['postgresql'] | default([])) | difference([replace_host | default('')]) }}"
   become: true
   gather_subset: [min, network, hardware, virtual]
+  any_errors_fatal: true
   tasks:
     - name: Verify the other Patroni members
       ansible.builtin.include_role:
