@@ -3,7 +3,7 @@
 # Preflight, the firewall, certificates, status, drift detection, restarts, upgrades, drains, backups, secret rotation, `make lab-status` and
 # the failure bundle read this file through plugins/module_utils/common/components.py.
 #
-# A role's operations are not listed here. They follow from its task files: backup.yml runs every role that has tasks/backup.yml,
+# Playbooks find a role's operations by its task files: backup.yml runs every role that has tasks/backup.yml,
 # drift.yml every role that has tasks/export.yml, and so on. Operations that loop over roles use the order of this file.
 #
 # Keys of a component:
@@ -18,6 +18,12 @@
 #   chosen_by          variable that selects which one of the roles a host runs. The default is the first role
 #   connect            client address, printed by `make lab-status`
 #   credentials        user and secret name, printed by `make lab-status`
+#   operations         required: how the component takes part in each operation, as `{method: explanation}`. tests/quality/test_operations.py
+#                      compares each method with the task files and playbooks
+#     backup, restore  `playbook`: a role has the task file. `none`: there is no data to save. `excluded`: there is data, but no playbook saves it
+#     recovery         `plan`: recover.yml restores the quorum. `reported`: its plan names the lost data. `site`: the installation is enough
+#     rotation         `tasks`: a role has tasks/rotate*.yml. `shared`: only through loads_ca or tasks/register.yml. `none`: it takes no part
+#     replacement      `checked`: replace_host.yml first verifies the other members. `site`: the installation is enough
 #   roles              role names, each with the keys below
 #
 # Keys of a role:
@@ -49,6 +55,9 @@
 #   metrics_in         the group whose hosts have these jobs, if not all hosts do
 #   token_at_start     the daemon reads its Consul token only at startup, so token rotation restarts it
 #   checked_by_https   Consul's health check uses HTTPS, so the Consul agent must trust the CA
+#   loads_ca           required if the role uses the CA bundle: how a changed bundle takes effect. `itself`: the program reads the file again.
+#                      `script`: a script in reload.d. `restart`: a CA rotation runs tasks/restart.yml if the first unit is older than the
+#                      bundle. `tasks`: the role's own rotation tasks
 #   drain_steps        entry points that take the role out of service, each with its position on the host. The default is {drain: 50}.
 #                      Request entry points come first. The Consul agent is last, so that it reports the other services as stopped
 #   after_reboot       entry point that returns the role to service after a reboot and verifies it. The default is verify
@@ -58,6 +67,13 @@ components:
   - name: hosts
     title: Hosts
     groups: [all]
+    operations:
+      <<: &stateless
+        backup: {none: It stores no data of its own}
+        restore: {none: site creates its files}
+        recovery: {site: It has no quorum}
+        replacement: {site: The new machine needs nothing from the old one}
+      rotation: {tasks: New host certificates and a new CA}
     roles:
       base: {memory_mb: 128, units: [systemd-timesyncd, chrony, systemd-sysctl]}
       pki: {units: [sutazai-pki-reload]}
@@ -66,6 +82,9 @@ components:
     title: Firewall
     groups: [all]
     speaks: each
+    operations:
+      <<: *stateless
+      rotation: {none: It holds no secret and no CA}
     roles:
       firewall:
         only_if: firewall_enabled
@@ -81,8 +100,15 @@ components:
     certificate_names: [consul]
     connect: "https://{address}:8501"
     credentials: token platform_consul_management_token
+    operations:
+      backup: {playbook: A snapshot}
+      restore: {playbook: From a snapshot}
+      recovery: {plan: The survivors become the Raft peer set}
+      rotation: {tasks: Tokens and the gossip key. HTTPS checks load the CA only at startup}
+      replacement: {checked: The old member is removed first}
     roles:
       consul:
+        loads_ca: restart
         groups: [consul_servers, all]
         memory_mb: {all: 64, consul_servers: 256}
         cpus: 0.1
@@ -93,7 +119,7 @@ components:
           - {held_by: [consul], ports: [8503], purpose: gRPC, sources: [all], tls: true, auth: token}
           - {held_by: [consul], ports: [8300], group: consul_servers, purpose: RPC, sources: [all], tls: true, auth: host certificate}
           - {held_by: [consul], ports: [8302], group: consul_servers}
-        units: [consul, consul-dns, consul-snapshot, systemd-resolved, dnsmasq, unbound]
+        units: [consul, consul-dns, consul-dns-scope, consul-snapshot, systemd-resolved, dnsmasq, unbound]
         metrics: [consul]
         packages: ["consul*"]
         drain_steps: {drain: 90}
@@ -108,8 +134,15 @@ components:
     certificate_names: [rabbitmq]
     connect: rabbitmq.service.consul:5671
     credentials: admin, rabbitmq_admin_password
+    operations:
+      backup: {playbook: The definitions without the messages}
+      restore: {playbook: The definitions are imported}
+      recovery: {plan: Quorum queues shrink to a survivor. RabbitMQ 3 starts empty}
+      rotation: {tasks: Passwords but not the Erlang cookie}
+      replacement: {checked: The new node rejoins}
     roles:
       rabbitmq:
+        loads_ca: script
         memory_mb: 512
         memory_share: {setting: rabbitmq_memory_high_watermark_percent, alone_percent: 60, weight_mb: 512, overhead: 1.25, amount_is_limit: true}
         memory_set_by: [rabbitmq_memory_limit_bytes]
@@ -140,8 +173,15 @@ components:
     certificate_names: [redis, redis-sentinel]
     connect: redis.service.consul:6379
     credentials: admin, redis_admin_password
+    operations:
+      backup: {playbook: A snapshot of each shard}
+      restore: {playbook: From the snapshots}
+      recovery: {plan: The most advanced replica is promoted}
+      rotation: {tasks: Passwords}
+      replacement: {checked: The new node becomes a replica}
     roles:
       redis:
+        loads_ca: script
         memory_mb: 256
         memory_share: {setting: redis_memory_percent, alone_percent: 60, weight_mb: 512, overhead: 1.25}
         memory_set_by: [redis_maxmemory_bytes]
@@ -168,8 +208,15 @@ components:
     certificate_names: [postgresql, postgresql-rw, postgresql-ro]
     connect: postgresql-rw.service.consul:6432
     credentials: postgres, patroni_superuser_password
+    operations:
+      backup: {playbook: All databases and the WAL}
+      restore: {playbook: The whole cluster to a point in time}
+      recovery: {plan: The most advanced member is promoted}
+      rotation: {tasks: Passwords and Patroni's token}
+      replacement: {checked: The new member becomes a replica}
     roles:
       patroni:
+        loads_ca: script
         memory_mb: 512
         memory_share: {setting: patroni_memory_percent, alone_percent: 100, weight_mb: 512}
         memory_set_by: [patroni_memory_bytes]
@@ -187,6 +234,7 @@ components:
         drain_steps: {step_down: 60, drain: 66} # the switchover happens while PgBouncer still runs
         ask: ["curl -sSk --max-time 3 https://127.0.0.1:8008/cluster"]
       pgbouncer:
+        loads_ca: script
         memory_mb: 32
         ports:
           - {held_by: [pgbouncer], ports: [pgbouncer_port], purpose: PostgreSQL, sources: [all, data_clients, agent_containers], tls: true, auth: password}
@@ -195,6 +243,7 @@ components:
         packages: [pgbouncer]
         drain_steps: {drain: 63}
       pgbackrest:
+        loads_ca: script
         groups: [backup, postgresql]
         only_with: backup
         memory_mb: 64
@@ -212,8 +261,12 @@ components:
     certificate_names: [gateway]
     chosen_by: gateway_engine
     connect: gateway.service.consul:8443
+    operations:
+      <<: *stateless
+      rotation: {shared: Kong reloads the CA. Envoy restarts}
     roles:
       kong:
+        loads_ca: script
         memory_mb: 1024
         cpus: 0.1
         ports:
@@ -224,6 +277,7 @@ components:
         packages: ["kong*"]
         drain_steps: {drain: 18}
       envoy_gateway:
+        loads_ca: restart
         memory_mb: 256
         cpus: 0.1
         ports:
@@ -240,8 +294,12 @@ components:
     speaks: each
     certificate_names: [fabio]
     connect: fabio.service.consul:9999
+    operations:
+      <<: *stateless
+      rotation: {tasks: It restarts with a new token}
     roles:
       fabio:
+        loads_ca: script
         memory_mb: 64
         ports:
           - {held_by: [fabio], ports: [fabio_port],
@@ -259,8 +317,12 @@ components:
     speaks: each
     certificate_names: [edge]
     connect: edge.service.consul:443
+    operations:
+      <<: *stateless
+      rotation: {shared: HAProxy reloads the certificates}
     roles:
       haproxy:
+        loads_ca: script
         memory_mb: 128
         ports:
           - {held_by: [haproxy], ports: [haproxy_port], purpose: the API, sources: [all, edge_clients], tls: true, auth: API key or JWT}
@@ -278,6 +340,9 @@ components:
     operated_as: load_balancers
     groups: [load_balancers]
     speaks: one
+    operations:
+      <<: *stateless
+      rotation: {none: It uses no token and no CA}
     roles:
       keepalived:
         only_if: platform_vip
@@ -292,6 +357,9 @@ components:
     title: Mesh
     groups: [mesh]
     speaks: each
+    operations:
+      <<: *stateless
+      rotation: {tasks: The sidecars restart with new tokens. Their certificates are from Consul's own CA}
     roles:
       envoy:
         ports: [{ports: ["__envoy_sidecars[].sidecar_port"], purpose: one for each sidecar, sources: [mesh], tls: true, auth: mesh certificate}]
@@ -307,8 +375,15 @@ components:
     certificate_names: [registry]
     connect: registry.service.consul:5000
     credentials: reader, registry_password
+    operations:
+      backup: {excluded: Images can be built or pushed again}
+      restore: {excluded: Push your own images again}
+      recovery: {reported: The images are lost with the last registry}
+      rotation: {shared: A script loads the certificate}
+      replacement: {site: The inventory's images are published again}
     roles:
       registry:
+        loads_ca: script
         memory_mb: 128
         ports:
           - {held_by: [docker-registry], ports: [registry_port], purpose: images, sources: [swarm_managers, agents, registry], tls: true, auth: password}
@@ -321,6 +396,12 @@ components:
     title: Swarm
     groups: [swarm_managers, agents]
     speaks: one
+    operations:
+      backup: {none: The inventory describes the services}
+      restore: {none: site creates the services}
+      recovery: {plan: A surviving manager forces a new cluster}
+      rotation: {shared: Docker's registry trust is a link to the CA bundle. The Swarm has its own CA}
+      replacement: {checked: The old node is removed first}
     roles:
       swarm:
         memory_mb: 64
@@ -332,6 +413,7 @@ components:
         drain_steps: {drain: 40}
         after_reboot: undrain
       docker:
+        loads_ca: itself
         memory_mb: 256
         cpus: 0.1
         ports:
@@ -345,6 +427,9 @@ components:
   - name: runtime
     title: Runtime package
     groups: [swarm_managers, agents, flower, redis_copier]
+    operations:
+      <<: *stateless
+      rotation: {none: It holds no secret and no CA}
     roles:
       runtime: {}
 
@@ -353,8 +438,12 @@ components:
     groups: [swarm_managers, agents]
     speaks: each
     connect: ai-agent.service.consul
+    operations:
+      <<: *stateless
+      rotation: {tasks: Rolling updates deliver the CA bundle. After a rotation of one store's passwords run agents.yml}
     roles:
       agent:
+        loads_ca: tasks
         memory_mb: 256
         ports:
           - {ports: [8080], published: true, purpose: HTTP and metrics, sources: [fabio, monitoring], auth: signed identity (none for metrics)}
@@ -369,8 +458,15 @@ components:
     groups: [application_redis]
     alone: true
     speaks: each
+    operations:
+      backup: {excluded: The daily snapshots stay on the hosts}
+      restore: {excluded: No playbook loads a snapshot}
+      recovery: {plan: Each application's most advanced replica is promoted}
+      rotation: {shared: A script loads the certificates. The passwords are not rotated}
+      replacement: {checked: The new servers become replicas}
     roles:
       application_redis:
+        loads_ca: script
         only_if: applications
         ports:
           - {ports: [16400-16527], purpose: one Redis for each application, sources: [application_redis, application_hosts, redis_copier],
@@ -385,6 +481,9 @@ components:
     title: Applications' networks
     groups: [swarm_managers, agents]
     speaks: each
+    operations:
+      <<: *stateless
+      rotation: {none: It holds no secret and no CA}
     roles:
       application_network:
         only_if: applications
@@ -398,8 +497,12 @@ components:
     title: Applications' store proxy
     groups: [swarm_managers, agents]
     speaks: each
+    operations:
+      <<: *stateless
+      rotation: {shared: HAProxy reloads the certificates}
     roles:
       application_proxy:
+        loads_ca: script
         only_if: applications
         ports: [{held_by: [haproxy], ports: [application_proxy_status_port]}]
         units: [sutazai-guard-applications]
@@ -410,8 +513,14 @@ components:
     groups: [swarm_managers, agents]
     alone: true
     speaks: each
+    operations:
+      <<: *stateless
+      backup: {none: The databases are in PostgreSQL's backup}
+      restore: {none: The databases return with PostgreSQL}
+      rotation: {shared: PgBouncer reloads the CA. The passwords are not rotated}
     roles:
       application_postgresql:
+        loads_ca: script
         only_if: applications
         units: ["sutazai-application-postgresql@*", pgbouncer]
         packages: [pgbouncer]
@@ -420,8 +529,15 @@ components:
     title: Applications
     groups: [swarm_managers, agents]
     speaks: each
+    operations:
+      backup: {excluded: Volumes are not saved}
+      restore: {excluded: Volumes return empty}
+      recovery: {reported: Local volumes are lost with their host}
+      rotation: {shared: Only builds and uploads read the CA. Containers use the proxies and have no copy}
+      replacement: {site: The host's local volumes are lost}
     roles:
       applications:
+        loads_ca: itself
         only_if: applications
 
   - name: models
@@ -432,8 +548,12 @@ components:
     certificate_names: [ollama]
     connect: "https://ollama.service.consul:11435"
     credentials: host certificate
+    operations:
+      <<: *stateless
+      rotation: {shared: Its proxy reloads the certificates}
     roles:
       ollama:
+        loads_ca: script
         memory_mb: 1024
         cpus: 0.5
         ports:
@@ -450,8 +570,12 @@ components:
     certificate_names: [llama-server]
     connect: "https://llama-server.service.consul:11437/v1"
     credentials: host certificate
+    operations:
+      <<: *stateless
+      rotation: {shared: Its proxy reloads the certificates}
     roles:
       llama_server:
+        loads_ca: script
         memory_mb: 1024
         cpus: 0.5
         ports:
@@ -469,8 +593,15 @@ components:
     certificate_names: [chroma]
     connect: "https://{address}:8020"
     credentials: host certificate
+    operations:
+      backup: {playbook: Each host's collections}
+      restore: {playbook: From a backup of the host}
+      recovery: {reported: Collections are lost with their host}
+      rotation: {shared: Its proxy reloads the certificates}
+      replacement: {site: The collections need a restore}
     roles:
       chroma:
+        loads_ca: script
         memory_mb: 512
         memory_share: {setting: chroma_memory_max_percent, alone_percent: 80, weight_mb: 768}
         cpus: 0.1
@@ -487,8 +618,15 @@ components:
     certificate_names: [qdrant]
     connect: "https://qdrant.service.consul:6333"
     credentials: api-key, qdrant_password
+    operations:
+      backup: {excluded: Use Qdrant's snapshot API}
+      restore: {excluded: Use Qdrant's snapshot API}
+      recovery: {reported: Lost peers are replaced. A lost majority stops the playbook before any change}
+      rotation: {tasks: It restarts with new certificates. site rotates the password}
+      replacement: {site: The role checks the shards and replaces the old peer}
     roles:
       qdrant:
+        loads_ca: tasks
         memory_mb: 512
         memory_share: {setting: qdrant_memory_max_percent, alone_percent: 80, weight_mb: 768}
         cpus: 0.1
@@ -506,8 +644,15 @@ components:
     certificate_names: [neo4j]
     connect: "bolt://neo4j.service.consul:7687 (TLS)"
     credentials: neo4j, neo4j_password
+    operations:
+      backup: {playbook: All databases}
+      restore: {playbook: Not for an Enterprise cluster}
+      recovery: {reported: The databases are lost with the last host}
+      rotation: {tasks: Cluster members restart with new certificates. site rotates the password}
+      replacement: {site: A standby copies the primary. A single server needs a restore}
     roles:
       neo4j:
+        loads_ca: tasks
         memory_mb: 1024
         memory_share: {alone_percent: 50, weight_mb: 1024, overhead: 1.25}
         memory_set_by: [neo4j_heap_mb, neo4j_cache_mb]
@@ -526,15 +671,22 @@ components:
     title: Workers
     groups: [agents]
     speaks: each
+    operations:
+      <<: *stateless
+      rotation: {tasks: RabbitMQ's password. After a rotation of other passwords run workers.yml}
     roles:
-      celery: {memory_mb: 256, cpus: 0.1, units: ["celery-worker@*"], drain_steps: {drain: 30}}
+      celery: {loads_ca: itself, memory_mb: 256, cpus: 0.1, units: ["celery-worker@*"], drain_steps: {drain: 30}}
 
   - name: autoscaler
     title: Autoscaler
     groups: [swarm_managers, agents]
     speaks: each
+    operations:
+      <<: *stateless
+      rotation: {tasks: Its token and RabbitMQ's password}
     roles:
       autoscaler:
+        loads_ca: itself
         ports:
           - {held_by: [python3, sutazai-autoscaler], ports: [autoscaler_port], group: swarm_managers,
              purpose: metrics, sources: [monitoring], tls: true, auth: host certificate}
@@ -548,8 +700,12 @@ components:
     groups: [redis_copier]
     alone: true
     speaks: each
+    operations:
+      <<: *stateless
+      rotation: {shared: Each new connection reads the CA}
     roles:
       redis_copier:
+        loads_ca: itself
         memory_mb: 256
         ports: [{held_by: [python3, sutazai-redis-copier], ports: [redis_copier_metrics_port]}]
         units: [sutazai-redis-copier, sutazai-redis-replica]
@@ -563,8 +719,12 @@ components:
     certificate_names: [flower]
     connect: "https://flower.service.consul:5555"
     credentials: operator, flower_password
+    operations:
+      <<: *stateless
+      rotation: {tasks: RabbitMQ's password}
     roles:
       flower:
+        loads_ca: script
         memory_mb: 128
         ports:
           - {held_by: [python3, celery], ports: [flower_port], purpose: web interface, sources: [monitoring, operators], tls: true, auth: password}
@@ -580,8 +740,16 @@ components:
     certificate_names: [prometheus, alertmanager]
     connect: "https://{address}:9090/user/"
     credentials: operator, prometheus_password
+    operations:
+      <<: &telemetry
+        backup: {excluded: Each host of the group has its own copy}
+        restore: {excluded: There is no backup}
+        recovery: {reported: A copy is lost with its host}
+        replacement: {site: The new machine starts without history}
+      rotation: {shared: Alertmanager restarts because its cluster connections load the CA only at startup}
     roles:
       prometheus:
+        loads_ca: itself
         memory_mb: 512
         cpus: 0.1
         ports:
@@ -591,6 +759,7 @@ components:
         metrics: [prometheus]
         packages: [prometheus]
       alertmanager:
+        loads_ca: restart
         memory_mb: 64
         ports:
           # Each host silences its own alerts before a restart.
@@ -601,6 +770,7 @@ components:
         metrics: [alertmanager]
         packages: [prometheus-alertmanager]
       exporter:
+        loads_ca: itself
         groups: [all]
         only_with: monitoring
         memory_mb: 16
@@ -620,8 +790,12 @@ components:
     certificate_names: [victoriametrics]
     connect: "https://{address}:8428/vmui/#/dashboards"
     credentials: operator, prometheus_password
+    operations:
+      <<: *telemetry
+      rotation: {shared: It reads a new certificate by itself}
     roles:
       victoriametrics:
+        loads_ca: itself
         memory_mb: 512
         memory_set_by: [victoriametrics_cache_bytes]
         cpus: 0.1
@@ -639,8 +813,14 @@ components:
     certificate_names: [grafana]
     connect: "https://grafana.service.consul:3000"
     credentials: admin, grafana_admin_password
+    operations:
+      <<: *telemetry
+      backup: {excluded: Changes in the web interface are not saved}
+      restore: {excluded: site creates the platform's dashboards}
+      rotation: {shared: A script restarts it}
     roles:
       grafana:
+        loads_ca: script
         memory_mb: 256
         ports:
           - {held_by: [grafana], ports: [grafana_port], purpose: web interface, sources: [monitoring, operators], tls: true, auth: password}
@@ -657,8 +837,12 @@ components:
     certificate_names: [jaeger, otel-collector]
     connect: "https://{address}:16686"
     credentials: operator, prometheus_password
+    operations:
+      <<: *telemetry
+      rotation: {shared: The collector restarts with a new CA}
     roles:
       jaeger:
+        loads_ca: script
         memory_mb: 512
         memory_set_by: [jaeger_memory_bytes]
         ports:
@@ -667,6 +851,7 @@ components:
         units: [jaeger, sutazai-guard-jaeger]
         metrics: [jaeger]
       otel_collector:
+        loads_ca: restart
         memory_mb: 256
         memory_set_by: [otel_collector_memory_bytes]
         ports:
@@ -683,8 +868,12 @@ components:
     certificate_names: [victorialogs]
     connect: "https://{address}:9428/select/vmui/"
     credentials: operator, prometheus_password
+    operations:
+      <<: *telemetry
+      rotation: {shared: The shippers restart with a new CA}
     roles:
       victorialogs:
+        loads_ca: script
         memory_mb: 192
         memory_set_by: [victorialogs_cache_bytes]
         ports:
@@ -694,6 +883,7 @@ components:
         units: [victorialogs, sutazai-guard-victorialogs]
         metrics: [victorialogs]
       log_shipper:
+        loads_ca: restart
         groups: [all]
         only_with: logs
         # Its 30 MB are part of base's. A weight of its own would resize the data stores of existing platforms.
@@ -703,8 +893,14 @@ components:
   - name: offsite
     title: Off-site backups
     groups: [all]
+    operations:
+      <<: *stateless
+      backup: {none: It uploads the other components' backups}
+      restore: {none: rebuild.yml and restore_from_bucket.yml read the bucket}
+      rotation: {shared: A rotation uploads the controller's new keys}
     roles:
       offsite:
+        loads_ca: itself
         only_if: platform_backup_bucket
         units: [sutazai-offsite-upload, sutazai-offsite-drill]
         packages: [restic]

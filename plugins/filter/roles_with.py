@@ -48,7 +48,8 @@ _value:
     - One dictionary per role, with the C(role), its C(component), the C(group) whose hosts hold its data, and its first systemd C(unit).
     - C(shows_certificate) is true if the component serves the host certificate. C(speaks) is empty unless the role reports the component's status.
     - C(backup_name) is the role's value for C(backup_component). C(own_backup_plays) is true if the role has its own backup and restore plays.
-    - C(meta/components.yml) explains C(speaks), C(alone), C(operated_as), C(drain_steps), C(after_reboot), C(token_at_start) and C(checked_by_https).
+    - C(meta/components.yml) explains C(speaks), C(alone), C(operated_as), C(drain_steps), C(after_reboot), C(loads_ca),
+      C(token_at_start) and C(checked_by_https).
   type: list
   elements: dict
 """

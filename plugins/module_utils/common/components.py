@@ -72,6 +72,7 @@ class Role:
     ask: tuple[str, ...] = ()
     token_at_start: bool = False
     checked_by_https: bool = False
+    loads_ca: str = ""
     drain_steps: Mapping[str, int] = field(default_factory=lambda: {"drain": 50})
     after_reboot: str = "verify"
     backup_as: str = ""
@@ -96,6 +97,7 @@ class Component:
     operated_as: str = ""
     connect: str = ""
     credentials: str = ""
+    operations: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -226,6 +228,7 @@ def roles_with(
             "shows_certificate": bool(component.certificate_names),
             "token_at_start": role.token_at_start,
             "checked_by_https": role.checked_by_https,
+            "loads_ca": role.loads_ca,
             "operated_as": component.operated_as or component.name,
             "drain_steps": dict(role.drain_steps),
             "after_reboot": role.after_reboot,
