@@ -6,11 +6,19 @@
 - name: Validate the rotation options
   hosts: all
   gather_facts: false
+  any_errors_fatal: true
   become: false
+  tags: [always]
   vars:
     rotate_secrets_component: ""
     rotate_secrets_before: "{{ now().timestamp() | int }}"
     __rotate_secrets_components: [consul_tokens, gossip_key, certificates, ca, rabbitmq, redis, postgresql]
+    # A host that is left out of these rotations would lose its connections to the others.
+    __rotate_secrets_groups: {all: [all], ca: [all], gossip_key: [all], redis: [redis], postgresql: [postgresql],
+                              rabbitmq: [rabbitmq, agents, flower, swarm_managers]}
+    __rotate_secrets_left_out: >-
+      {{ __rotate_secrets_groups[rotate_secrets_component] | default([]) | select('in', groups) | map('extract', groups) | flatten
+         | difference(ansible_play_hosts_all) | sort }}
   tasks:
     - name: Validate rotate_secrets_component and rotate_secrets_before
       ansible.builtin.assert:
@@ -24,9 +32,15 @@
             rotate_secrets_component is '{{ rotate_secrets_component }}'. Set it to all or to one of {{ __rotate_secrets_components | join(', ') }}. Nothing was
             changed.
         - setting: rotate_secrets_before
-          holds: "{{ rotate_secrets_before | string is match('^[0-9]+$') }}"
+          holds: "{{ rotate_secrets_before | string is match('^[0-9]+$') and rotate_secrets_before | int <= now().timestamp() + 60 }}"
           otherwise: >-
-            rotate_secrets_before is '{{ rotate_secrets_before }}'. Set it to a Unix timestamp, such as the output of `date +%s`. Nothing was changed.
+            rotate_secrets_before is '{{ rotate_secrets_before }}'. Set it to a past Unix timestamp, such as the output of `date +%s`. Nothing was changed.
+        - setting: --limit
+          holds: "{{ __rotate_secrets_left_out | length == 0 }}"
+          otherwise: --limit excludes {{ __rotate_secrets_left_out | join(', ') }}, which this rotation needs. Run it without --limit. Nothing was changed.
+        - setting: --tags
+          holds: "{{ ansible_run_tags | list == ['all'] }}"
+          otherwise: A rotation needs every step. Run it without --tags. Nothing was changed.
       loop_control: {label: "{{ item.setting }}"}
       run_once: true # noqa: run-once[task] the same for all
     - name: Record the selected secrets and the time after which a secret counts as rotated
@@ -48,6 +62,24 @@
       run_once: true # noqa: run-once[task] only says something
       when: __rotate_what | intersect(['consul_tokens', 'certificates', 'ca']) | length > 0
 
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
+
+- name: Check the inventory and its new secrets
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__preflight_hosts: []}
+
+- name: Check the agents before a CA rotation
+  hosts: swarm_managers:&rotate_secrets_ca
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Compare the agent service with the inventory
+      ansible.builtin.include_role: {name: sutazai.platform.agent, tasks_from: rotate_check}
+      vars:
+        agent_rotate_passwords: "{{ 'redis' in __rotate_what }}"
+
 - name: Rotate the Consul tokens
   ansible.builtin.import_playbook: parts/rotate/consul_tokens.yml
 
@@ -57,17 +89,23 @@
 - name: Rotate the host certificates
   ansible.builtin.import_playbook: parts/rotate/certificates.yml
 
-- name: Rotate the CA
-  ansible.builtin.import_playbook: parts/rotate/ca.yml
-
-- name: Rotate the RabbitMQ passwords
-  ansible.builtin.import_playbook: parts/rotate/rabbitmq.yml
-
 - name: Rotate the Redis passwords
   ansible.builtin.import_playbook: parts/rotate/redis.yml
 
 - name: Rotate the PostgreSQL passwords
   ansible.builtin.import_playbook: parts/rotate/postgresql.yml
 
+- name: Rotate the RabbitMQ passwords
+  ansible.builtin.import_playbook: parts/rotate/rabbitmq.yml
+
+# After the passwords, because its health checks and the new agents log in with the inventory's values.
+- name: Rotate the CA
+  ansible.builtin.import_playbook: parts/rotate/ca.yml
+
 - name: Upload the new secrets and CA to the bucket, if the inventory has one
   ansible.builtin.import_playbook: parts/offsite/controller.yml
+
+- name: Send a request through the agents that trust only the new CA
+  ansible.builtin.import_playbook: smoke_test.yml
+  vars:
+    __smoke_test_wanted: "{{ 'ca' in __rotate_what and platform_smoke_test | default(gateway_api_key is defined) | bool }}"

@@ -7,6 +7,7 @@ import time
 
 import pytest
 
+from tests.integration.modules import ROOT
 from tests.integration.noting_roles import Platform
 
 GROUPS = {
@@ -40,7 +41,9 @@ ENTRIES = {
     "envoy": ["rotate_token"],
     "neo4j": ["rotate_certificate", "register"],
     "consul_service": [],
-    **{role: ["register"] for role in ("kong", "envoy_gateway", "haproxy", "registry")},
+    "agent": ["rotate_check", "rotate"],
+    **{role: ["register"] for role in ("kong", "haproxy", "registry")},
+    "envoy_gateway": ["register", "restart"],
 }
 #: Who has a token, on the hosts that the inventory gives it.
 TOKENS = {
@@ -95,7 +98,29 @@ def platform(tmp_path):
     for role, entries in ENTRIES.items():
         for entry in [*entries, "verify"]:
             platform.write(f"roles/{role}/tasks/{entry}.yml", tasks(platform, role, entry))
+    valid = {"ansible.builtin.assert": {"that": "invalid_inventory is not defined"}}
+    request = platform.note("request") | {"when": "__smoke_test_wanted"}
+    for name, task in (("preflight", valid), ("smoke_test", request)):
+        platform.write(f"playbooks/{name}.yml", [{"hosts": "all", "run_once": True, "tasks": [task]}])
     return platform
+
+
+@pytest.mark.parametrize(
+    ("options", "variables", "message"),
+    [
+        (["--limit=!pg-2"], {}, "--limit excludes pg-2,"),
+        (["--tags=pki"], {}, "without --tags"),
+        ([], {"rotate_secrets_before": 1795547363000}, "past Unix timestamp"),
+        ([], {"invalid_inventory": True}, "invalid_inventory"),
+        ([], {"unhealthy": "redis redis-2"}, "unhealthy"),
+    ],
+)
+def test_a_ca_rotation_is_rejected_before_the_new_ca_exists(platform, monkeypatch, options, variables, message):
+    monkeypatch.setenv("ANSIBLE_ANY_ERRORS_FATAL", "false")  # as without the project's ansible.cfg
+    done = platform.run(None, *options, rotate_secrets_component="ca", **variables)
+    assert done.returncode != 0
+    assert message in " ".join(done.stdout.split())
+    assert [line for line in platform.noted() if not line.startswith("agent ")] == []
 
 
 def test_nothing_happens_without_saying_what(platform):
@@ -156,14 +181,20 @@ def test_postgresqls_leader_is_the_last_to_reload(platform):
 
 
 def test_all_hosts_trust_an_authority_before_it_signs_and_until_nobody_shows_its_certificates(platform):
-    done = platform.run(rotate_secrets_component="ca")
+    done = platform.run(rotate_secrets_component="ca", gateway_engine="envoy_gateway", gateway_api_key="key")
     assert done.returncode == 0, done.stdout + done.stderr
+    others = ("agent ", "envoy_gateway ", "request")
+    phases = (" ".join(line.split()[:2]) for line in platform.noted() if line.startswith(("pki ", *others)))
+    trusting = ["pki rotate_authority", "pki rotate_trust", "envoy_gateway restart", "agent rotate"]
+    signing = ["pki rotate_authority", "pki rotate"]
+    expected = ["agent rotate_check", "agent rotate", *trusting, *signing, *trusting, "request"]
+    assert [phase for phase, _lines in itertools.groupby(phases)] == expected
     trust = [f"pki rotate_trust {host}" for host in HOSTS]
     steps = {step: [f"pki rotate_authority {host} {step}" for host in HOSTS] for step in ("begin", "switch", "end")}
     restarted = [line for line in platform.noted() if line.startswith("consul restart")]
     # Twice: when it is to trust both, and when it is to trust the new one alone.
     assert restarted == 2 * [f"consul restart {host}" for host in HOSTS]
-    noted = [line for line in platform.noted() if line not in restarted]
+    noted = [line for line in platform.noted() if line not in restarted and not line.startswith(others)]
     reads = "neo4j rotate_certificate agent-1"
     assert [before for before, line in itertools.pairwise(noted) if line == reads] == [
         f"pki {entry} agent-1" for entry in ("rotate_trust", "rotate", "rotate_trust")
@@ -252,3 +283,34 @@ def test_former_tokens_stay_when_a_host_could_not_be_given_its_own(platform):
     platform.write("roles/fabio/tasks/rotate_token.yml", fails)
     assert platform.run(rotate_secrets_component="consul_tokens").returncode != 0
     assert not [line for line in platform.noted() if "retire=True" in line or "gateway-1" in line]
+
+
+SWARM = """
+import json, os
+from ansible.module_utils import basic
+
+given = basic._load_params()
+module = basic.AnsibleModule({key: {"type": "raw"} for key in given if key[0] != "_"}, supports_check_mode=True)
+if "image" in given and not module.check_mode:
+    with open(os.environ["LOG"], "a") as file:
+        print(given["image"], given["configs"][0]["path"], file=file)
+with open(os.environ["STATE"]) as file:
+    module.exit_json(exists=True, image="running", created=False, problems=[], differences=json.load(file))
+"""
+
+
+@pytest.mark.parametrize(
+    ("difference", "passwords", "updated"),
+    [("Configs.ConfigName", False, True), ("Secrets.SecretName", False, False), ("Env", True, False)],
+)
+def test_the_role_agent_deploys_only_what_is_rotated(tmp_path, difference, passwords, updated):
+    modules = dict.fromkeys(("swarm_service", "swarm_service_info"), SWARM)
+    groups = {group: ["node"] for group in ("swarm_managers", "rabbitmq", "redis")}
+    platform = Platform(tmp_path, "own", groups, modules, ["roles/agent"], platform_address="127.0.0.1")
+    (platform.collection / "runtime").symlink_to(ROOT / "runtime")
+    entries = [{"name": "sutazai.platform.agent", "tasks_from": entry} for entry in ("rotate_check", "rotate")]
+    platform.write("playbooks/own.yml", [{"hosts": "all", "tasks": [{"include_role": each}]} for each in entries])
+    path = f"TaskTemplate.ContainerSpec.{difference}"
+    done = platform.run([path], agent_rotate_passwords=passwords, agent_image="newer:1")
+    assert done.returncode == 0 if updated else f"{path}." in done.stdout, done.stdout + done.stderr
+    assert platform.noted() == (["running /etc/sutazai/pki/ca.crt"] if updated else [])

@@ -1,10 +1,23 @@
 ---
 # Brings the hosts from one certificate authority to a new one, one host at a time: every host trusts both before the
 # first one has a certificate from the new one, and until all have. Imported by rotate_secrets.yml.
+- name: Give the agents the passwords that this run has rotated
+  ansible.builtin.import_playbook: agents.yml
+
+- name: Check the platform before the CA changes
+  hosts: all:&rotate_secrets_ca
+  become: true
+  gather_subset: [min, network, hardware, virtual]
+  any_errors_fatal: true
+  tasks:
+    - name: Verify this host's services
+      ansible.builtin.include_tasks: ../tasks/rotate_health.yml
+
 - name: Create the new CA
   hosts: all:&rotate_secrets_ca
   become: true
   gather_subset: [min, network, hardware, virtual]
+  any_errors_fatal: true
   tasks:
     - name: Generate the new CA key and certificate
       ansible.builtin.include_role:
@@ -25,10 +38,14 @@
     - name: Verify this host and its clusters
       ansible.builtin.include_tasks: ../tasks/rotate_verify.yml
 
+- name: Configure the agents to trust the old and the new CA
+  ansible.builtin.import_playbook: agents.yml
+
 - name: Start signing certificates with the new CA
   hosts: all:&rotate_secrets_ca
   become: true
   gather_subset: [min, network, hardware, virtual]
+  any_errors_fatal: true
   tasks:
     - name: Activate the new CA
       ansible.builtin.include_role:
@@ -57,6 +74,7 @@
   hosts: all:&rotate_secrets_ca
   become: true
   gather_subset: [min, network, hardware, virtual]
+  any_errors_fatal: true
   tasks:
     - name: Remove the old CA from the CA bundle
       ansible.builtin.include_role:
@@ -76,3 +94,6 @@
       ansible.builtin.include_tasks: ../tasks/rotate_trust.yml
     - name: Verify this host and its clusters
       ansible.builtin.include_tasks: ../tasks/rotate_verify.yml
+
+- name: Configure the agents to trust only the new CA
+  ansible.builtin.import_playbook: agents.yml

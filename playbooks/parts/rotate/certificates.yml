@@ -4,6 +4,7 @@
   hosts: all:&rotate_secrets_certificates
   become: true
   gather_subset: [min, network, hardware, virtual]
+  any_errors_fatal: true
   tasks:
     - name: Load the current CA
       ansible.builtin.include_role:

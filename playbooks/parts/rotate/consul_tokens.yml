@@ -5,6 +5,7 @@
   hosts: all:&rotate_secrets_consul_tokens
   become: true
   gather_subset: [min, network, hardware, virtual]
+  any_errors_fatal: true
   tasks:
     - name: Verify each service that the token rotation restarts
       ansible.builtin.include_role:

@@ -4,6 +4,7 @@
   hosts: all:&rotate_secrets_gossip_key
   become: true
   gather_facts: false
+  any_errors_fatal: true
   tasks:
     - name: Switch every Consul agent to the new gossip key
       ansible.builtin.include_role:

@@ -4,6 +4,7 @@
   hosts: postgresql:&rotate_secrets_postgresql
   become: true
   gather_subset: [min, network, hardware, virtual]
+  any_errors_fatal: true
   tasks:
     - name: Change the passwords of the PostgreSQL accounts
       ansible.builtin.include_role:

@@ -6,6 +6,7 @@
   hosts: agents:flower:&rotate_secrets_rabbitmq
   become: true
   gather_facts: false
+  any_errors_fatal: true
   tasks:
     - name: Configure the RabbitMQ client with the old and the new password
       ansible.builtin.include_role:
@@ -22,6 +23,7 @@
   hosts: rabbitmq:&rotate_secrets_rabbitmq
   become: true
   gather_subset: [min, network, hardware, virtual]
+  any_errors_fatal: true
   tasks:
     - name: Change the passwords and verify every RabbitMQ node
       ansible.builtin.include_role:
@@ -32,6 +34,7 @@
   hosts: swarm_managers:flower:agents:&rotate_secrets_rabbitmq
   become: true
   gather_facts: false
+  any_errors_fatal: true
   tasks:
     - name: Remove the old password from the RabbitMQ client's configuration
       ansible.builtin.include_role:

@@ -27,6 +27,7 @@
   hosts: redis:&rotate_secrets_redis
   become: true
   gather_facts: false
+  any_errors_fatal: true
   tasks:
     - name: Run the Redis health check
       ansible.builtin.include_role:

@@ -6,16 +6,17 @@
     tasks_from: rotate_trust
     public: true
 
-# An agent checks services over HTTPS with the system's authorities as they were when it started, and a reload doesn't change that. What has no such
-# service today may get one tomorrow, so it is every agent.
-- name: Check whether the Consul agent has loaded the CA bundle
+- name: Find the services that still have the CA bundle from their start
   sutazai.platform.clustered_service:
-    name: consul
+    name: "{{ item.unit }}"
     restart_paths: ["{{ pki_directory }}/ca.crt"]
-  register: __rotate_agent
+  loop: "{{ groups | sutazai.platform.roles_with('restart', inventory_hostname, gateway_engine | default('')) | selectattr('loads_ca', 'eq', 'restart') }}"
+  loop_control: {label: "{{ item.role }}"}
+  register: __rotate_started
 
-- name: Restart the Consul agent to load the CA bundle
+- name: Restart the services to load the CA bundle
   ansible.builtin.include_role:
-    name: sutazai.platform.consul
+    name: "sutazai.platform.{{ __rotate_stale }}"
     tasks_from: restart
-  when: __rotate_agent.restart_needed
+  loop: "{{ __rotate_started.results | selectattr('restart_needed') | map(attribute='item.role') }}"
+  loop_control: {loop_var: __rotate_stale}

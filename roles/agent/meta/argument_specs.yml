@@ -447,3 +447,15 @@ argument_specs:
     short_description: Show the token budgets, or stop or resume a consumer or a model
     description: Runs C(sutazai-usage) on the first reachable worker host. The playbook C(usage) explains the arguments.
     options: *options
+  rotate_check:
+    short_description: Check that a rotation would deploy no unrelated change to the agents
+    options:
+      <<: *options
+      agent_rotate_passwords:
+        description: Whether the rotation also changes the agents' passwords. Set by C(playbooks/rotate_secrets.yml).
+        type: bool
+        required: true
+  rotate:
+    short_description: Give the agents the current CA bundle and passwords in a rolling update
+    description: Keeps the running image. Run C(rotate_check) first, in the same playbook.
+    options: *options

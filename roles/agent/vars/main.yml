@@ -230,7 +230,7 @@ __agent_registry: "{{ {'registry_username': agent_registry_user, 'registry_passw
 __agent_service: "{{ __agent_description | combine(__agent_registry) }}"
 __agent_description:
   name: "{{ agent_name }}"
-  image: "{{ __agent_image.reference }}"
+  image: "{{ __agent_image.reference if __agent_image is defined else __agent_live.image }}" # a rotation keeps the running image
   replicas: "{{ __agent_keep | int }}"
   initial_replicas: "{{ agent_replicas | int }}"
   labels: "{{ __agent_labels }}"
