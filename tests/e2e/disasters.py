@@ -11,6 +11,7 @@ import re
 import subprocess
 import sys
 import time
+import uuid
 
 import pytest
 
@@ -18,7 +19,7 @@ from lab import converge, installed
 from lab.console import Console
 from tests.e2e.conftest import CHECKOUT
 from tests.e2e.ledger import eventually
-from tests.e2e.under_load import LAB, clients, docker, play, wait_until_healthy
+from tests.e2e.under_load import LAB, application_data, clients, docker, play, wait_until_healthy
 
 HOSTS = list(installed.HOSTS["small"])
 
@@ -63,13 +64,28 @@ def refusal(*arguments: str) -> str:
     return console.log_path.read_text()
 
 
-def test_the_platform_is_recovered_from_its_least_suitable_host():
-    """The survivor is PostgreSQL's asynchronous standby, which Patroni would never promote."""
+def move_redis_master_from(host: str, application: str) -> None:
+    def redis(socket: str, command: str) -> str:
+        login = f"REDISCLI_AUTH=$(cat /etc/application-redis/{application}/admin-password)"
+        return on_host(host, "sh", "-c", f"{login} redis-cli -s /run/{socket} --user admin {command}")
+
+    server = f"application-redis/{application}/redis.sock"
+    if redis(server, "role").startswith("master"):
+        redis(f"application-redis-sentinel/{application}/sentinel.sock", f"sentinel failover {application}")
+    eventually(lambda: "master_link_status:up" in redis(server, "info replication"), f"a replica on {host}")
+
+
+def test_the_platform_is_recovered_from_its_least_suitable_host(platform):
+    """The survivor is PostgreSQL's asynchronous standby, which Patroni would never promote, and a replica of the shop's Redis."""
     members = json.loads(on_host(HOSTS[0], "patronictl", "-c", "/etc/patroni/config.yml", "list", "--format=json"))
     (survivor,) = [member["Member"] for member in members if member["Role"] == "Replica"]
     lost = [host for host in HOSTS if host != survivor]
     option = ("-e", f"recover_lost_hosts={','.join(lost)}")
     assert "still has the platform's files" in refusal(*option)
+    if platform.group("application_redis"):
+        move_redis_master_from(survivor, "shop")
+    text = uuid.uuid4().hex
+    stores = application_data(platform, text)
 
     with clients(timeout_seconds=10) as ledger:
         ledger.wait_for_service()
@@ -79,10 +95,12 @@ def test_the_platform_is_recovered_from_its_least_suitable_host():
     plan = refusal(*option)
     print(*re.findall(r"^[\d:]+   (\w+: .*\.|Other data:|  Lost: .*)$", plan, re.MULTILINE), sep="\n")
     assert f"Transactions that {survivor} had not received" in plan
+    assert not stores or f"For shop, {survivor} is promoted" in plan
 
     started = time.monotonic()
     play("recover.yml", *option, "-e", re.findall(r"recover_confirm=recover-\w{8}", plan)[-1])
     print(f"\nrecover.yml took {time.monotonic() - started:.0f} s")
+    assert [store for store, seen in application_data(platform, "later").items() if text in seen] == list(stores)
     losses = ledger.losses()
     print(f"lost: {losses}, of {len(ledger.accepted)} tasks and {len(ledger.rows)} rows")
     # The plan announces the loss of the last writes, and of no earlier ones.

@@ -5,10 +5,13 @@ Losses are judged. Gaps depend on the machine, so they are only printed.
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import json
 import subprocess
 import sys
+import threading
+import uuid
 
 import pytest
 import yaml
@@ -48,8 +51,8 @@ def wait_until_healthy(meanwhile=lambda: None) -> None:
     eventually(healthy, "a healthy platform", 600)
 
 
-def clients(timeout_seconds: float, memory: bool = False) -> Ledger:
-    secrets, ca_file = yaml.safe_load(LAB.secrets_file.read_text()), str(LAB.state / "pki" / "ca.crt")
+def clients(timeout_seconds: float, memory: bool = False, ca_file: str = "") -> Ledger:
+    secrets, ca_file = yaml.safe_load(LAB.secrets_file.read_text()), ca_file or str(LAB.state / "pki" / "ca.crt")
     members = [LAB.address(host.index) for host in inventory.load(*LAB.host_files) if "postgresql" in host.groups]
     edge = Edge(LAB.address(installed.VIP_INDEX), ca_file, secrets["gateway_api_key"], timeout_seconds)
     return Ledger(edge, members, secrets["patroni_application_password"], memory)
@@ -116,6 +119,75 @@ def test_a_rolling_restart_fails_no_request(platform, component):
     assert ledger.failed == []
     after = start_times(platform, RESTARTED_UNITS[component])
     assert [name for name in before if after[name] == before[name]] == []
+
+
+def application_data(platform, text: str) -> dict[str, list[str]]:
+    """Writes `text` to the Redis and the database of each sample application, and returns what each store holds."""
+    edge, found = clients(timeout_seconds=60).edge, {}
+
+    def responds(path: str) -> bool:
+        code, body = edge.request("GET", f"{path}/{text}")
+        print(path, code, body[:100])
+        if code == 200:
+            found[path] = json.loads(body)["seen"]
+        return code == 200
+
+    for name in ("shop", "blog") if platform.group("application_redis") else ():
+        for path in (f"/apps/{name}/api/redis_client", f"/apps/{name}/api/psycopg_client"):
+            eventually(lambda path=path: responds(path), f"a response from {path}", 120)
+    return found
+
+
+@pytest.fixture
+def client_bundle(tmp_path):
+    """An external client's CA file, which gets next-ca.crt during the rotation's first phase."""
+    bundle, partial, stop = tmp_path / "bundle.crt", tmp_path / "partial.crt", threading.Event()
+    old = (LAB.state / "pki/ca.crt").read_text()
+    bundle.write_text(old)
+
+    def follow() -> None:
+        while not stop.wait(1):
+            with contextlib.suppress(FileNotFoundError):
+                partial.write_text(old + (LAB.state / "pki/next-ca.crt").read_text())
+                partial.replace(bundle)
+
+    thread = threading.Thread(target=follow)
+    thread.start()
+    yield str(bundle)
+    stop.set()
+    thread.join()
+
+
+def replace_every_container(platform) -> None:
+    def running() -> set[str]:
+        command = "docker ps --quiet --filter label=com.docker.swarm.service.name"
+        return {container for node in platform.group("agents") for container in node.run(command).split()}
+
+    manager, before = platform.group("swarm_managers")[0], running()
+    assert before
+    for line in manager.run("docker service ls --format '{{.Name}} {{.Mode}}'").splitlines():
+        if not line.endswith("job"):
+            manager.run(f"docker service update --force --detach {line.split()[0]}")
+    eventually(lambda: not running() & before, "the replacement of every container", 900)
+
+
+def test_a_ca_rotation_and_new_containers_fail_no_request(platform, client_bundle):
+    old, text = (LAB.state / "pki/ca.crt").read_text(), uuid.uuid4().hex
+    application_data(platform, text)
+    with clients(timeout_seconds=60, memory=platform.has_memory, ca_file=client_bundle) as ledger:
+        ledger.wait_for_service()
+        play("rotate_secrets.yml", "-e", "rotate_secrets_component=ca")
+        replace_every_container(platform)
+        ledger.wait_for_service()
+    print(f"\nCA rotation: {ledger.figures()}")
+    new = (LAB.state / "pki/ca.crt").read_text()
+    assert new != old
+    bundles = "docker ps -qf label=com.docker.swarm.service.name=ai-agent | xargs -I% docker exec % cat /etc/sutazai/pki/ca.crt"
+    assert {line for node in platform.group("agents") for line in node.run(bundles).split()} == set(new.split())
+    assert ledger.losses() == {}
+    assert ledger.failed == []
+    assert [store for store, seen in application_data(platform, "later").items() if text not in seen] == []
+    wait_until_healthy()
 
 
 def test_growth_to_five_hosts_fails_no_request(platform):
