@@ -6,6 +6,7 @@ from typing import Any
 
 from ..common.problems import Problem, grouped, merged, name_list, version_tuple
 from ..packages.upgrade_paths import consul_step, rabbitmq_step
+from . import kong
 from .capacity import agents, cpus, memory
 from .clock import certain_difference, reference
 from .disk import disk, shared_disks
@@ -303,6 +304,7 @@ HOST_RULES = (
     shared_disks,
     ports,
     certificates,
+    kong.package,
     downloads,
     consul,
     rabbitmq,
