@@ -128,11 +128,11 @@ EXAMPLES = r"""
 - name: Install Consul
   sutazai.platform.artifact:
     name: consul
-    version: 1.20.6
+    version: 1.22.7
     sha256: "{{ consul_sha256 }}"
-    file: consul_1.20.6_linux_amd64.zip
+    file: consul_1.22.7_linux_amd64.zip
     member: consul
-    url: https://releases.hashicorp.com/consul/1.20.6/consul_1.20.6_linux_amd64.zip
+    url: https://releases.hashicorp.com/consul/1.22.7/consul_1.22.7_linux_amd64.zip
     destination: /usr/local/bin/consul
 """
 

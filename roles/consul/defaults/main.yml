@@ -1,5 +1,5 @@
 ---
-consul_version: 1.20.6
+consul_version: 1.22.7
 consul_artifact_file: "consul_{{ consul_version }}_linux_{{ __consul_architecture }}.zip"
 consul_artifact_url: "https://releases.hashicorp.com/consul/{{ consul_version }}/{{ consul_artifact_file }}"
 consul_artifact_sha256: "{{ __consul_artifact_sha256[consul_artifact_file] | default('') }}"

@@ -16,7 +16,7 @@ argument_specs:
       consul_version: &consul_version
         description: Consul version to install.
         type: str
-        default: 1.20.6
+        default: 1.22.7
       consul_artifact_file: &consul_artifact_file
         description: File name of the release archive on a mirror or in a bundle.
         type: str

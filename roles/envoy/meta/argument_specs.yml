@@ -14,9 +14,8 @@ argument_specs:
     options: &options
       envoy_version:
         description: >-
-          Envoy version to install. Consul must support this version (see C(xDS.SupportedProxies) in C(/v1/agent/self)). The default is normally
-          1.33.14, which the default Consul version supports. The default changes to 1.38.3 if the inventory sets C(consul_version) to 1.21 or later,
-          or enables C(envoy_ignore_compatibility).
+          Envoy version to install. Consul must support this version (see C(xDS.SupportedProxies) in C(/v1/agent/self)). The default is 1.38.3.
+          It is 1.33.14 if the inventory sets C(consul_version) to 1.20 or earlier and does not enable C(envoy_ignore_compatibility).
         type: str
         default: "{{ __envoy_default_version }}"
       envoy_artifact_file:

@@ -1,9 +1,9 @@
 ---
-ollama_version: 0.17.4
+ollama_version: 0.24.0
 ollama_artifact_file: "ollama-linux-{{ __ollama_architecture }}.tar.zst"
 ollama_artifact_url: "https://github.com/ollama/ollama/releases/download/v{{ ollama_version }}/{{ ollama_artifact_file }}"
 ollama_artifact_member: bin/ollama
-ollama_artifact_sha256: ""
+ollama_artifact_sha256: "{{ __ollama_checksums[ollama_version ~ '/' ~ ollama_artifact_file] | default('') }}"
 ollama_rocm: false
 ollama_rocm_artifact_file: ollama-linux-amd64-rocm.tar.zst
 ollama_rocm_artifact_url: "https://github.com/ollama/ollama/releases/download/v{{ ollama_version }}/{{ ollama_rocm_artifact_file }}"

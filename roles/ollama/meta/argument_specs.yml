@@ -13,7 +13,7 @@ argument_specs:
       ollama_version:
         description: Version of Ollama.
         type: str
-        default: 0.17.4
+        default: 0.24.0
       ollama_artifact_file:
         description: File name of the release archive on a mirror or in a bundle.
         type: str
@@ -28,10 +28,10 @@ argument_specs:
         default: bin/ollama
       ollama_artifact_sha256:
         description: >-
-          SHA-256 checksum of the download. If empty, the controller fetches the publisher's checksum over HTTPS on first use and pins it in
-          C(platform_state_directory).
+          SHA-256 checksum of the download. The role includes the checksums of the default version. If empty, the controller fetches the publisher's
+          checksum over HTTPS on first use and pins it in C(platform_state_directory).
         type: str
-        default: ""
+        default: "{{ __ollama_checksums[ollama_version ~ '/' ~ ollama_artifact_file] | default('') }}"
       ollama_rocm:
         description: Whether to install Ollama's ROCm libraries, which AMD GPUs need. They are a second release archive, for amd64 only.
         type: bool

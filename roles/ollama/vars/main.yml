@@ -124,3 +124,6 @@ __ollama_conditions:
     otherwise: ollama_context_length must be at least 256, but is {{ ollama_context_length }}.
 # Read on first use if ollama_artifact_sha256 is empty.
 __ollama_checksum_url: "https://github.com/ollama/ollama/releases/download/v{{ ollama_version }}/sha256sum.txt"
+__ollama_checksums:
+  0.24.0/ollama-linux-amd64.tar.zst: 15c5f8d66ba06e0d3b4719df8868612dbd66e14e82760929bb3552e1657cdcdb
+  0.24.0/ollama-linux-arm64.tar.zst: 6e9a3ce5f64e93312902e39c420ec336255f078a368ca25e99b339d08a6dfa4b

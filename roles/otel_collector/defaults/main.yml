@@ -4,7 +4,7 @@ otel_collector_artifact_file: "otelcol-contrib_{{ otel_collector_version }}_linu
 otel_collector_artifact_url: >-
   https://github.com/open-telemetry/opentelemetry-collector-releases/releases/download/v{{ otel_collector_version }}/{{
   otel_collector_artifact_file }}
-otel_collector_artifact_sha256: ""
+otel_collector_artifact_sha256: "{{ __otel_collector_checksums[otel_collector_artifact_file] | default('') }}"
 otel_collector_address: "{{ platform_address }}"
 otel_collector_port: 4318
 otel_collector_user: agents

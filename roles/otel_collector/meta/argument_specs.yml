@@ -26,10 +26,10 @@ argument_specs:
           otel_collector_artifact_file }}
       otel_collector_artifact_sha256:
         description: >-
-          SHA-256 checksum of the download. If empty, the controller fetches the publisher's checksum over HTTPS on first use and pins it in
-          C(platform_state_directory).
+          SHA-256 checksum of the download. The role includes the checksums of the default version. If empty, the controller fetches the publisher's
+          checksum over HTTPS on first use and pins it in C(platform_state_directory).
         type: str
-        default: ""
+        default: "{{ __otel_collector_checksums[otel_collector_artifact_file] | default('') }}"
       otel_collector_address:
         description: IP address on which the OpenTelemetry Collector listens for TLS connections.
         type: str

@@ -56,3 +56,6 @@ __otel_collector_files:
 __otel_collector_checksum_url: >-
   https://github.com/open-telemetry/opentelemetry-collector-releases/releases/download/v{{ otel_collector_version }}/{{
   otel_collector_artifact_file }}.sha256
+__otel_collector_checksums:
+  otelcol-contrib_0.165.0_linux_amd64.tar.gz: bd6e73d94bf3359ad6fac25529a8ee308adb9b0b8a0e8af034ed3891fbe5aa33
+  otelcol-contrib_0.165.0_linux_arm64.tar.gz: 376420729c862230807bc89811d07d10031eaeca3f6481fe371a2bdcefd2c8fa

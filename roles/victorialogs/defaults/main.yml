@@ -2,7 +2,7 @@
 victorialogs_version: 1.52.0
 victorialogs_artifact_file: "victoria-logs-linux-{{ __victorialogs_architecture }}-v{{ victorialogs_version }}.tar.gz"
 victorialogs_artifact_url: "{{ __victorialogs_release_url }}/{{ victorialogs_artifact_file }}"
-victorialogs_artifact_sha256: ""
+victorialogs_artifact_sha256: "{{ __victorialogs_checksums[victorialogs_artifact_file] | default('') }}"
 victorialogs_address: "{{ platform_address }}"
 victorialogs_port: 9428
 victorialogs_user: operator

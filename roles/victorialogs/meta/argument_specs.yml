@@ -24,10 +24,10 @@ argument_specs:
         default: "{{ __victorialogs_release_url }}/{{ victorialogs_artifact_file }}"
       victorialogs_artifact_sha256:
         description: >-
-          SHA-256 checksum of the download. If empty, the controller fetches the publisher's checksum over HTTPS on first use and pins it in
-          C(platform_state_directory).
+          SHA-256 checksum of the download. The role includes the checksums of the default version. If empty, the controller fetches the publisher's
+          checksum over HTTPS on first use and pins it in C(platform_state_directory).
         type: str
-        default: ""
+        default: "{{ __victorialogs_checksums[victorialogs_artifact_file] | default('') }}"
       victorialogs_address:
         description: IP address on which the proxy listens for TLS connections.
         type: str

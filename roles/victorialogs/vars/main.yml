@@ -14,3 +14,6 @@ __victorialogs_release_url: "https://github.com/VictoriaMetrics/VictoriaLogs/rel
 # Read on first use if victorialogs_artifact_sha256 is empty.
 __victorialogs_checksum_url: >-
   {{ __victorialogs_release_url }}/victoria-logs-linux-{{ __victorialogs_architecture }}-v{{ victorialogs_version }}_checksums.txt
+__victorialogs_checksums:
+  victoria-logs-linux-amd64-v1.52.0.tar.gz: d14f585144b8d6813f15e11f0041f487e15e10e5f5e5a31be0311367e93d3494
+  victoria-logs-linux-arm64-v1.52.0.tar.gz: 91338c3e5e3d743a862c0a8665bf80862f639dbd4de6f6ff19ada7df5e9acf45
