@@ -39,3 +39,4 @@ consul_backup_fetch_directory: ""
 consul_backup_max_age_hours: 3
 consul_restore_from: ""
 consul_restore_replace_data: false
+consul_restore_accept_other_token: false

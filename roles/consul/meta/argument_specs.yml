@@ -346,3 +346,7 @@ argument_specs:
         description: Whether to overwrite existing data in the cluster.
         type: bool
         default: false
+      consul_restore_accept_other_token:
+        description: Whether to restore a snapshot that has another management token. Put that token into the inventory afterwards.
+        type: bool
+        default: false
