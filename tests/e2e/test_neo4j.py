@@ -92,6 +92,9 @@ def test_a_killed_backup_leaves_neo4j_running(server):
     server.run("timeout 300 sh -c 'until pgrep -f [o]rg.neo4j.cli.AdminTool; do sleep 0.2; done'")
     server.run("systemctl stop neo4j-backup.service; systemctl reset-failed neo4j-backup.service || true")
     assert query(server, "RETURN 1") == [1]
+    # A registered server leaves Consul's maintenance mode.
+    resolves = "timeout 240 sh -c 'until getent hosts neo4j.service.consul; do sleep 1; done'"
+    server.run(f"[ ! -e /etc/sutazai/neo4j/service-token ] || {resolves}")
 
 
 def restore(request) -> None:

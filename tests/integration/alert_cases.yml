@@ -397,13 +397,12 @@ that scrape keeps timing out:
   series: *slow_scrape
   seconds: 940
   fires: [ComponentDown]
-a check has just begun to fail on an overloaded host, and on a host with Neo4j:
+a check has just begun to fail on an overloaded host:
   series:
     up{job="checks",host="m"}: 1
     node_load1{host="a"}: 30
     node_cpu_seconds_total{host="a",cpu="0",mode="idle"}: 1
     sutazai_failing_checks{job="checks",host="a",service="edge"}: none then 1
-    sutazai_failing_checks{job="checks",host="b",service="neo4j"}: none then 1
   seconds: 110
   fixed_time: true
   silent: [ServiceFails]
@@ -421,19 +420,14 @@ a check keeps failing on an overloaded host:
     sutazai_failing_checks{job="checks",host="a",service="edge"}: none then 1
   seconds: 220
   fires: [ServiceFails]
-a long backup has stopped Neo4j:
+Neo4j is down, and only the monitoring host is overloaded:
   series:
     up{job="checks",host="m"}: 1
+    up{job="prometheus",host="m"}: 1
+    node_load1{host="m"}: 30
+    node_cpu_seconds_total{host="m",cpu="0",mode="idle"}: 1
     sutazai_failing_checks{job="checks",host="a",service="neo4j"}: none then 1
-    node_systemd_unit_state{host="a",name="neo4j-backup.service",state="activating"}: 0 then 1
-  seconds: 400
-  silent: [ServiceFails]
-Neo4j is down without a backup:
-  series:
-    up{job="checks",host="m"}: 1
-    sutazai_failing_checks{job="checks",host="a",service="neo4j"}: none then 1
-    node_systemd_unit_state{host="a",name="neo4j-backup.service",state="activating"}: 0
-  seconds: 220
+  seconds: 60
   fires: [ServiceFails]
 the gateways fail their health checks but serve the probe:
   series:

@@ -51,7 +51,8 @@
 - name: Write the Neo4j configuration and systemd unit
   sutazai.platform.files:
     files: >-
-      {{ __neo4j_files + (__neo4j_cluster_files if __neo4j_clustered else __neo4j_standby_files + __neo4j_standby_modules if __neo4j_paired else []) }}
+      {{ __neo4j_files + (__neo4j_maintenance_files if __neo4j_uses_maintenance else [])
+         + (__neo4j_cluster_files if __neo4j_clustered else __neo4j_standby_files + __neo4j_standby_modules if __neo4j_paired else []) }}
 
 # Since 5.26.22, Neo4j Browser is in web/, next to lib/. The path leads through the link to the installed version.
 - name: Link Neo4j Browser into the home directory

@@ -14,6 +14,7 @@
   vars:
     consul_service_name: "{{ neo4j_service }}"
     consul_service_port: "{{ neo4j_port }}"
+    consul_service_token_file: "{{ __neo4j_token_file }}"
     consul_service_checks:
       # The standby always fails this check. The note keeps Prometheus from counting that as a fault.
       - "{{ __neo4j_http_check | combine({'interval': '2s', 'notes': 'no fault'} if __neo4j_paired else {}) }}"

@@ -49,3 +49,4 @@
       sutazai.platform.files:
         files:
           - {path: "{{ __neo4j_unit }}", state: absent}
+          - {path: "{{ __neo4j_token_file }}", state: absent}

@@ -19,6 +19,7 @@ __neo4j_host: "{{ '[' ~ neo4j_address ~ ']' if ':' in neo4j_address else neo4j_a
 __neo4j_local_port: 7690
 __neo4j_local_http_port: 7474
 __neo4j_url: "https://{{ __neo4j_host }}:{{ neo4j_https_port }}"
+__neo4j_consul_url: http://127.0.0.1:8500
 __neo4j_query: /db/neo4j/tx/commit
 __neo4j_settings: "{{ __neo4j_own_settings | combine(__neo4j_cluster_settings if __neo4j_clustered else {}, neo4j_settings) }}"
 __neo4j_paired: "{{ neo4j_members | length == 2 and neo4j_edition == 'community' }}"
@@ -92,6 +93,17 @@ __neo4j_files:
   - {path: "{{ __neo4j_unit }}", content: "{{ lookup('sutazai.platform.template', 'neo4j.service.j2') }}"}
   - {path: "{{ __neo4j_backup_drop_in | dirname }}", state: directory, mode: "0755"}
   - {path: "{{ __neo4j_backup_drop_in }}", content: "{{ lookup('sutazai.platform.template', 'start-neo4j.conf.j2') }}"}
+# Only a standalone server fails its health check during a backup.
+__neo4j_uses_maintenance: "{{ neo4j_register_service | bool and neo4j_members | length == 1 }}"
+__neo4j_token_file: "{{ __neo4j_configuration }}/service-token"
+__neo4j_maintenance_program: "{{ __neo4j_configuration }}/backup_maintenance.py"
+__neo4j_maintenance: /usr/bin/python3 -I {{ __neo4j_maintenance_program }} {{ __neo4j_consul_url }} {{ __neo4j_token_file }} {{ neo4j_service }}
+__neo4j_maintenance_unit: neo4j-end-maintenance.service
+__neo4j_maintenance_files:
+  - {path: "{{ __neo4j_maintenance_program }}", content: "{{ lookup('ansible.builtin.file', 'backup_maintenance.py') }}"}
+  - {path: "/etc/systemd/system/{{ __neo4j_maintenance_unit }}", content: "{{ lookup('sutazai.platform.template', 'end-maintenance.service.j2') }}"}
+  - {path: "{{ __neo4j_unit }}.d", state: directory, mode: "0755"}
+  - {path: "{{ __neo4j_unit }}.d/end-maintenance.conf", content: "[Unit]\nWants={{ __neo4j_maintenance_unit }}\n"}
 # Read on first use if neo4j_artifact_sha256 is empty.
 __neo4j_checksum_url: "https://dist.neo4j.org/{{ neo4j_artifact_file }}.sha256"
 
@@ -131,7 +143,7 @@ __neo4j_standby_settings:
        + ['-cp', __neo4j_library ~ '/*:' ~ neo4j_data_directory ~ '/plugins/*', 'org.neo4j.server.CommunityEntryPoint', '--console-mode'] }}
   admin_command: [/usr/bin/java, "-Xmx{{ neo4j_heap_mb | int }}m", -cp, "{{ __neo4j_library }}/*", org.neo4j.cli.AdminTool]
   http_port: "{{ __neo4j_local_http_port }}"
-  consul_url: http://127.0.0.1:8500
+  consul_url: "{{ __neo4j_consul_url }}"
   consul_key: "neo4j/{{ neo4j_service }}/lock"
   token_file: "{{ __neo4j_standby_token_file }}"
   ca_file: "{{ neo4j_tls_ca_file }}"

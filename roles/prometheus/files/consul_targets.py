@@ -131,11 +131,12 @@ def write(path: str, text: str) -> None:
 
 
 def failing(critical: list[dict[str, Any]]) -> str:
-    """As metrics. A host's own checks are none of a service's: `up` says more of it."""
+    """Metrics for the failing checks of services. An instance in maintenance mode is down on purpose, so none of its checks counts."""
+    excused = {(check["Node"], check["ServiceID"]) for check in critical if check["CheckID"].startswith(MAINTENANCE)}
     found = Counter(
         (check["Node"], check["ServiceName"])
         for check in critical
-        if check["ServiceName"] and check["Notes"] != NO_FAULT and not check["CheckID"].startswith(MAINTENANCE)
+        if check["ServiceName"] and check["Notes"] != NO_FAULT and (check["Node"], check["ServiceID"]) not in excused
     )
     lines = [
         "# HELP sutazai_failing_checks How many checks of the service fail on the host.",

@@ -118,3 +118,17 @@ def test_a_restore_that_failed_to_delete_the_old_data_does_not_bring_it_back(tmp
     assert restore('admin() { mkdir -p data/loaded; }; rm() { [ "$1" != -r ] || exit 9; command rm "$@"; }') == 9
     assert restore("admin() { mkdir data; false; }") == 1
     assert sorted(str(path.relative_to(tmp_path)) for path in tmp_path.rglob("*")) == ["data", "data/loaded"]
+
+
+@pytest.mark.parametrize(
+    ("variables", "used"), [(ALONE | {"neo4j_register_service": True}, True), (ALONE, False), (PAIR, False)]
+)
+def test_a_backup_that_enables_the_maintenance_mode_always_disables_it(variables, used):
+    role = Role("neo4j", INVENTORY, **variables)
+    files = by_path(role.value("__neo4j_files") + role.value("__neo4j_maintenance_files"))
+    units = {path.removeprefix("/etc/systemd/system/"): file.get("content") for path, file in files.items()}
+    backup, unit = units["neo4j-backup.service.d/start-neo4j.conf"], "neo4j-end-maintenance.service"
+    assert ("neo4j enable\n" in backup) is used
+    assert (f"ExecStopPost=/bin/systemctl start --no-block {unit}" in backup) is used
+    assert f"Wants={unit}" in units["neo4j.service.d/end-maintenance.conf"]
+    assert "neo4j disable\nRestart=on-failure" in units[unit]

@@ -68,8 +68,7 @@ groups:
           runbook: docs/alerts.md#agentdown
       # HostDown and ComponentDown cover a dead host and a service whose own scrape fails.
       # Only the last scrape counts, because a restarted Prometheus returns older samples for five minutes.
-      # On an overloaded host, checks time out now and then, so a check must fail in every scrape of 3 minutes. So must the check of Neo4j,
-      # whose backup stops the server: the state of that unit is scraped only once a minute.
+      # On an overloaded host, checks time out now and then, so a check must fail in every scrape of 3 minutes.
       - alert: ServiceFails
         expr: >-
           max by (host, service) (sutazai_failing_checks
@@ -77,9 +76,7 @@ groups:
           unless on (host) up{job="consul"} == 0
           unless on (host, service) label_replace(up == 0, "service", "$1", "job", "(.*)")
           unless on (host, service) (count_over_time(sutazai_failing_checks[3m]) < on (job) group_left () sum_over_time(up{job="checks"}[3m])
-          and (sutazai_failing_checks{service="neo4j"} or sutazai_failing_checks and on (host) host:node_load1_per_cpu:max3m > 2))
-          unless on (host, service) label_replace(
-          max_over_time(node_systemd_unit_state{name="neo4j-backup.service",state="activating"}[3m]) == 1, "service", "neo4j", "", "")
+          and on (host) host:node_load1_per_cpu:max3m > 2)
         for: 30s
         labels: {severity: critical}
         annotations:
