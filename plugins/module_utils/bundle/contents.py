@@ -9,6 +9,7 @@ from __future__ import annotations
 import fnmatch
 import os
 import re
+from typing import Any
 
 SEPARATORS = re.compile(r"[,:](?![^\[]*\])")  # not those in [0:2]
 SUBSCRIPT = re.compile(r"(?P<name>[^~].*)\[(?P<first>-?\d+)(?::(?P<last>\d*))?\]")
@@ -60,7 +61,7 @@ def _of(task, names):
     return next(((name, task[name]) for name in names if name in task), (None, None))
 
 
-def wants(tasks):
+def wants(tasks: list[Any]) -> tuple[list[dict[str, Any]], list[str]]:
     """({kind, …} of what is installed, names of roles that are used) by a list of tasks."""
     found, roles = [], []
     for task in flatten(tasks):

@@ -50,7 +50,7 @@ def find(manifest: dict[str, Any], path: str) -> dict[str, Any] | None:
     return next((entry for entry in manifest.get("files", []) if entry["path"] == path), None)
 
 
-def require(bundle, path):
+def require(bundle: str, path: str) -> dict[str, Any]:
     """The manifest's entry of one file that has to be there."""
     entry = find(read_manifest(bundle), path)
     if entry is None:

@@ -42,7 +42,7 @@ def needed_url(options: Options, installed: Mapping[str, str], results: Path) ->
     elif options["bundle"]:
         source, actual = options["bundle"], _bundled(options["bundle"], file)["sha256"]
     else:
-        return str(artifact.source_url(file, options["mirror"], options["url"]))
+        return str(artifact.source_url(file, options["mirror"], options["url"]))  # type: ignore[no-untyped-call]  # it has no annotations
     if actual != sha256:
         raise artifact.ArtifactError(
             f"{file} from {source} has the SHA-256 {actual}, but {sha256} is expected. Supply the file of this "
@@ -52,7 +52,7 @@ def needed_url(options: Options, installed: Mapping[str, str], results: Path) ->
 
 
 def _bundled(bundle: str, file: str) -> Mapping[str, str]:
-    return dict(bundle_file.require(bundle, f"artifacts/{file}"))
+    return bundle_file.require(bundle, f"artifacts/{file}")
 
 
 def _checksum(options: Options, local: Path | None, results: Path) -> str:
