@@ -160,7 +160,9 @@ def test_the_playbooks_stop_nothing_if_the_archive_has_a_gap(db, tmp_path, playb
     for name in ("patroni/tasks/restore_check", "offsite/tasks/install"):
         platform.write(f"roles/{name}.yml", [])
     for name in ("patroni/tasks/stop", "offsite/tasks/stop_postgresql_backups"):
-        platform.write(f"roles/{name}.yml", [platform.note("stop"), {"fail": {}}])
+        platform.write(f"roles/{name}.yml", [{**platform.note("stop"), "check_mode": False}])
+    recovery = platform.note("{{ patroni_restore_target_timeline }} {{ '/' in patroni_restore_minimum_lsn }}")
+    platform.write("roles/patroni/tasks/restore.yml", [{**recovery, "check_mode": False}, {"fail": {}}])
     staged = repository.directory / playbook
     with without(db.files(db.segments[1])):
         subprocess.run(["cp", "-a", repository.directory / "repository", staged], check=True)
@@ -181,8 +183,8 @@ def test_the_playbooks_stop_nothing_if_the_archive_has_a_gap(db, tmp_path, playb
         assert f"{db.segments[1]} is missing" in done.stdout, done.stdout + done.stderr
         assert done.returncode and platform.noted() == []
         if playbook == "restore":
-            platform.run(**options, restore_accept_data_loss="true")
-            assert platform.noted() == ["stop"]
+            platform.run(None, "--check", **options, restore_accept_data_loss="true")
+            assert platform.noted() == ["stop", "current True"]
 
 
 def test_a_short_restore_needs_consent_and_the_old_timeline_stays_usable(db):
@@ -195,6 +197,7 @@ def test_a_short_restore_needs_consent_and_the_old_timeline_stays_usable(db):
     assert db.rows() == 1000
     assert "is newer" in db.plan(members=replica)["msg"]
     assert db.recover(db.restore(target_timeline="1"))["timeline"] == 3
+    assert "recovery_target" not in (db.database.data / "postgresql.auto.conf").read_text()
     assert db.rows() == 5000
 
     with without(db.files("00000003.history")):
