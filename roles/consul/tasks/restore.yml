@@ -37,7 +37,7 @@
         token: "{{ consul_management_token }}"
         path: "{{ __consul_restore.path }}"
         replace_data: "{{ consul_restore_replace_data }}"
-        accept_other_token: "{{ consul_restore_accept_other_token | default(false) }}"
+        accept_other_token: "{{ consul_restore_accept_other_token }}"
         wait_seconds: "{{ consul_wait_seconds }}"
         timeout_seconds: 300
       delegate_to: "{{ __consul_restore.host }}"

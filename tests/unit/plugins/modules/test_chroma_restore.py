@@ -137,7 +137,7 @@ def test_a_shard_waits_for_a_complete_restore_and_takes_no_backup_until_then(chr
     assert restore(capsys, path=str(broken), port=chroma, replace_data=True)["failed"]
     assert held(server) == before
 
-    broken.write_bytes(gzip.compress(b"not JSON"))
+    broken.write_bytes(gzip.compress(b'{"collection": {"name": "sutazai.awaiting-restore"}}'))  # the server rejects it
     assert restore(capsys, path=str(broken), port=chroma, replace_data=True)["failed"]
     assert list(held(server)) == [contents.AWAITING_RESTORE]
     assert "the shard is waiting for a restore" in take().stderr
