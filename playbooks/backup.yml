@@ -4,9 +4,6 @@
 #   -e backup_component=redis        consul, rabbitmq, redis, postgresql, chroma, neo4j or all (the default)
 #   -e backup_fetch_directory=DIR    also copy the backups, except PostgreSQL's, to the controller. They contain data, tokens and password hashes
 #   -e backup_type=full              for PostgreSQL: full, diff or incr (the default)
-- name: Check the controller's keys
-  ansible.builtin.import_playbook: parts/check_keys.yml
-
 - name: Validate the backup options
   hosts: localhost
   connection: local
@@ -21,6 +18,9 @@
         fail_msg: >-
           backup_component is '{{ backup_component | default('all') }}'. Set it to all or to one of {{ __components | join(', ') }}.
           Nothing was backed up.
+
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
 
 - name: Back up the components other than PostgreSQL
   ansible.builtin.import_playbook: parts/backup.yml

@@ -2,9 +2,6 @@
 # Takes a running host out of service so that it can be switched off. Leaders transfer leadership, requests and tasks finish, containers move to other
 # hosts, and then the services stop. They start again at the next boot or with site.yml. To install a new machine in its place, use replace_host.yml.
 #   -e drain_host=redis-3  required: the host's inventory name
-- name: Check the controller's keys
-  ansible.builtin.import_playbook: parts/check_keys.yml
-
 - name: Validate the drain options
   hosts: localhost
   connection: local
@@ -18,6 +15,9 @@
         fail_msg: >-
           {{ "drain_host is '" ~ drain_host ~ "', which is not in the inventory" if drain_host is defined else 'drain_host is not set' }}.
           Pass an inventory host name with -e drain_host=HOST. Nothing was stopped.
+
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
 
 # The host still runs, so a cluster that is healthy without it has no other member missing.
 - name: Verify that the clusters are healthy without the host

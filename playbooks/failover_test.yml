@@ -4,9 +4,6 @@
 # To run several tests in sequence:
 #   -e '{"failover_tests": [{"component": "redis", "fault": "kill_process", "max_gap_seconds": 7}, ...]}'
 # The first play checks that faults are allowed before it connects to any host.
-- name: Check the controller's keys
-  ansible.builtin.import_playbook: parts/check_keys.yml
-
 - name: Check that failover tests are allowed
   hosts: clients:consul_servers:rabbitmq:redis:postgresql
   gather_facts: false
@@ -15,6 +12,9 @@
       ansible.builtin.include_role:
         name: sutazai.platform.failover
         tasks_from: preflight
+
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
 
 - name: Prepare the test client and the cluster members
   hosts: clients:consul_servers:rabbitmq:redis:postgresql

@@ -1,8 +1,5 @@
 ---
 # Moves agent memory from Chroma to PostgreSQL while agents read and write (docs/memory.md). If the run is interrupted, run it again.
-- name: Check the controller's keys
-  ansible.builtin.import_playbook: parts/check_keys.yml
-
 - name: Check the settings for the move
   hosts: "{{ groups['agents'] | default([]) }}"
   gather_facts: false
@@ -22,6 +19,9 @@
           otherwise: The move must reconfigure every worker. Run move_memory.yml without --limit, --tags and --skip-tags.
       when: not item.holds
       tags: [always]
+
+- name: Check the controller's keys
+  ansible.builtin.import_playbook: parts/check_keys.yml
 
 - name: Create the memory database
   ansible.builtin.import_playbook: database.yml

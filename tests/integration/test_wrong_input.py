@@ -17,7 +17,15 @@ from tests.integration.modules import run_ansible
     ],
 )
 def test_wrong_input_is_told_before_anything_is_reached(playbook, variables, says):
-    done = run_ansible("ansible-playbook", "-i", "inventories/production", f"playbooks/{playbook}.yml", "-e", variables)
+    done = run_ansible(
+        "ansible-playbook",
+        "-i",
+        "inventories/production",
+        f"playbooks/{playbook}.yml",
+        "-e",
+        variables,
+        ANSIBLE_SSH_EXECUTABLE="/bin/false",
+    )
     assert done.returncode == 2
     assert says in " ".join(done.stdout.replace("\\n", " ").split())
     assert "unreachable=1" not in done.stdout

@@ -44,6 +44,8 @@ def plays(path: Path) -> Iterator[tuple[Path, dict[str, Any]]]:
 
 
 def only_reads(task: dict[str, Any]) -> bool:
+    if task.get("ansible.builtin.include_role", {}).get("tasks_from") == "preflight":
+        return True
     return task.get("check_mode") is True or any(key in HARMLESS or key.endswith("_info") for key in task)
 
 
