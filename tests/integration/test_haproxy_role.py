@@ -928,6 +928,7 @@ class TestWithConsumers:
     def test_another_controller_does_not_replace_the_key(self, edge, balancer, tmp_path):
         before = (balancer.directory / "haproxy.cfg").read_text()
         table = {"gateway_routes": {"consumers": [{"name": "shop", "keys": ["of-shop"]}]}}
+        (tmp_path / "identity.keys").write_text("k" * 32)
         done = edge.role("configure", gateways=table, platform_state_directory=str(tmp_path))
         assert done.returncode != 0 and "sign with a key that is not in" in done.stdout
         assert (balancer.directory / "haproxy.cfg").read_text() == before

@@ -26,9 +26,11 @@ __haproxy_fabio_hosts: "{{ groups['fabio'] | default([]) }}"
 __haproxy_fabio_bypasses: "{{ haproxy_routes | sutazai.platform.fabio_bypasses(__haproxy_fabio_hosts | map('extract', hostvars)) }}"
 __haproxy_identity_key: "{{ query('sutazai.platform.identity_keys') | first }}"
 # Of all load balancers in the play, so that a new one does not get a different key either.
+__haproxy_deployed_keys: >-
+  {{ ansible_play_hosts_all | map('extract', hostvars) | map(attribute='__haproxy_deployed.stdout', default='') | select('match', '[0-9a-f]{64}$') }}
 __haproxy_unknown_keys: >-
-  {{ ansible_play_hosts_all | map('extract', hostvars) | map(attribute='__haproxy_deployed.stdout', default='') | select('match', '[0-9a-f]{64}$')
-     | difference(query('sutazai.platform.identity_keys') | map('sutazai.platform.key_fingerprint')) }}
+  {{ __haproxy_deployed_keys | difference(
+       query('sutazai.platform.identity_keys', unused=not __haproxy_deployed_keys and ansible_limit is undefined) | map('sutazai.platform.key_fingerprint')) }}
 __haproxy_issuers: "{{ __haproxy_callers | selectattr('issuer', 'defined') }}"
 # Each is called by its content, so that another key changes the configuration.
 __haproxy_issuer_files: >-
