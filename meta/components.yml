@@ -420,7 +420,7 @@ components:
           - {held_by: [dockerd], ports: [7946], protocols: [tcp, udp], purpose: Swarm gossip, sources: [swarm_managers, agents], auth: gossip key}
           - {held_by: [dockerd], ports: [2377], group: swarm_managers,
              purpose: Swarm control, sources: [swarm_managers, agents], tls: true, auth: Swarm certificate}
-        units: [docker, containerd, sutazai-container-dns]
+        units: [docker, containerd, sutazai-container-dns, consul-dns, consul-dns-scope]
         packages: ["docker*", "containerd*"]
 
   # The Python package that the workers, the Swarm hosts, Flower and the Redis copier run from.
