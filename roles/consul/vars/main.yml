@@ -9,6 +9,8 @@ __consul_architecture: "{{ {'aarch64': 'arm64'}.get(ansible_facts['architecture'
 
 # As published by HashiCorp (also in its Homebrew tap).
 __consul_artifact_sha256:
+  consul_1.22.7_linux_amd64.zip: fe25cecd8dd3552a8e5b0941cde1d79bb6004eac384aa45679dd1398f947201d
+  consul_1.22.7_linux_arm64.zip: db54c5fb7c5ceaef97a38ca45dcc0f649ff592a48c73ab320e2d535c78e136cc
   consul_1.20.6_linux_amd64.zip: 37fc6f213a44c6db3a2b912966fb1415939e9b189ce1bc1eb07b7f87449a28c2
   consul_1.20.6_linux_arm64.zip: 96ba60faadde5d92f36d536818a6382159344983c79529015e5d991fd1199d4b
 
