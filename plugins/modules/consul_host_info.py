@@ -40,9 +40,17 @@ keyring:
   returned: always
   type: str
 resolver:
-  description: V(resolved) if systemd-resolved is running, or V(file) if programs read C(/etc/resolv.conf) directly.
+  description: V(resolved) if C(/etc/resolv.conf) belongs to systemd-resolved or names its stub listener, otherwise V(file).
   returned: always
   type: str
+uses_resolved:
+  description: Whether programs may query systemd-resolved, through C(/etc/resolv.conf) or its NSS module.
+  returned: always
+  type: bool
+bypasses_stub:
+  description: Whether C(/etc/resolv.conf) links to the list of systemd-resolved's upstream servers.
+  returned: always
+  type: bool
 forwarder_installed:
   description: Whether dnsmasq is installed.
   returned: always
@@ -64,9 +72,14 @@ problems:
 
 import glob
 import os
+from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.sutazai.platform.plugins.module_utils.consul.host import host_problems, keyring_state
+from ansible_collections.sutazai.platform.plugins.module_utils.consul.host import (
+    host_problems,
+    keyring_state,
+    resolver_layout,
+)
 
 
 def main() -> None:
@@ -86,10 +99,15 @@ def main() -> None:
     problems = host_problems(
         state, os.path.exists(os.path.join(serf, "local.snapshot")), module.params["data_directory"]
     )
+    resolv_conf = Path("/etc/resolv.conf")
     module.exit_json(
         changed=False,
         keyring=state,
-        resolver="resolved" if os.path.exists("/run/systemd/resolve/stub-resolv.conf") else "file",
+        **resolver_layout(
+            str(resolv_conf.resolve()),
+            resolv_conf.read_text(encoding="utf-8", errors="replace") if resolv_conf.exists() else "",
+            resolved_runs=module.run_command(["systemctl", "is-active", "--quiet", "systemd-resolved"])[0] == 0,
+        ),
         forwarder_installed=os.path.exists("/usr/sbin/dnsmasq"),
         package_lists=bool(glob.glob("/var/lib/apt/lists/*_Packages*")),
         healthy=not problems,

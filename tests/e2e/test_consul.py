@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import time
+from urllib.parse import urlsplit
 
 import pytest
 
@@ -105,8 +106,13 @@ def test_names_of_consul_resolve_through_the_hosts_resolver(node, platform):
     assert found == {server.address for server in platform.group("consul_servers")}
 
 
+def test_names_of_consul_resolve_for_programs_that_read_only_resolv_conf(node):
+    assert node.run("getent --service=dns ahostsv4 consul.service.consul").strip()
+
+
 def test_other_names_still_resolve(node):
-    assert node.run("getent hosts localhost").strip()
+    mirror = urlsplit(node.run("apt-get indextargets --format '$(SITE)' | grep -m 1 ^http").strip()).hostname
+    assert node.run(f"getent ahostsv4 {mirror}").strip()
 
 
 @pytest.mark.hosts("consul_servers")

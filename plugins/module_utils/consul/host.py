@@ -40,6 +40,16 @@ def host_problems(keyring: str, gossip_before: bool, data_directory: str) -> lis
     return []
 
 
+def resolver_layout(target: str, resolv_conf: str, *, resolved_runs: bool) -> dict[str, str | bool]:
+    """Which resolver programs use, given the real path and the content of /etc/resolv.conf."""
+    managed = target.startswith("/run/systemd/resolve/") or nameservers(resolv_conf)[:1] == ["127.0.0.53"]
+    return {
+        "resolver": "resolved" if managed else "file",
+        "uses_resolved": managed or resolved_runs,
+        "bypasses_stub": target == "/run/systemd/resolve/resolv.conf",
+    }
+
+
 def nameservers(resolv_conf: str) -> list[str]:
     """The servers in a resolv.conf that aren't this host itself."""
     servers = []

@@ -25,11 +25,28 @@
       - {path: /etc/systemd/resolved.conf.d, state: directory, mode: "0755"}
       - path: /etc/systemd/resolved.conf.d/consul.conf
         content: "{{ lookup('sutazai.platform.template', 'resolved.conf.j2') }}"
-  when: __consul_host.resolver == 'resolved'
+      - path: /etc/systemd/system/consul-dns-scope.service
+        content: "{{ lookup('sutazai.platform.template', 'consul-dns-scope.service.j2') }}"
+  when: __consul_host.uses_resolved
+
+- name: Start the resolver scope for .consul
+  sutazai.platform.clustered_service:
+    name: consul-dns-scope
+    restart_paths: [/etc/systemd/system/consul-dns-scope.service]
+    on_stale: restart
+  when: __consul_host.uses_resolved
 
 - name: Apply the systemd-resolved configuration
   sutazai.platform.clustered_service:
     name: systemd-resolved
     restart_paths: [/etc/systemd/resolved.conf.d/consul.conf]
     on_stale: restart
-  when: __consul_host.resolver == 'resolved'
+  when: __consul_host.uses_resolved
+
+- name: Link /etc/resolv.conf to the stub listener of systemd-resolved
+  ansible.builtin.file:
+    path: /etc/resolv.conf
+    src: /run/systemd/resolve/stub-resolv.conf
+    state: link
+    follow: false
+  when: __consul_host.bypasses_stub

@@ -9,13 +9,12 @@
     create_home: false
     shell: /usr/sbin/nologin
 
-- name: Install dnsmasq on hosts without systemd-resolved
+- name: Install the packages for DNS forwarding
   sutazai.platform.packages:
-    name: dnsmasq-base
+    name: "{{ (['dnsmasq-base'] if __consul_host.resolver == 'file' else []) + (['iproute2'] if __consul_host.uses_resolved else []) }}"
   when:
     - consul_dns_forwarding
-    - __consul_host.resolver == 'file'
-    - not __consul_host.forwarder_installed
+    - __consul_host.uses_resolved or not __consul_host.forwarder_installed
     - __consul_host.package_lists or not ansible_check_mode
 
 - name: Install the Consul binary

@@ -6,6 +6,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.consul.host impor
     keyring_state,
     local_resolv_conf,
     nameservers,
+    resolver_layout,
     upstream_conf,
 )
 
@@ -58,3 +59,20 @@ def test_writing_the_resolver_twice_changes_nothing():
 
 def test_the_upstream_servers_survive_being_read_again():
     assert nameservers(upstream_conf(["10.0.0.1", "10.0.0.2"])) == ["10.0.0.1", "10.0.0.2"]
+
+
+@pytest.mark.parametrize(
+    ("target", "server", "runs", "expected"),
+    [
+        ("/run/systemd/resolve/stub-resolv.conf", "127.0.0.53", True, ("resolved", True, False)),
+        ("/run/systemd/resolve/stub-resolv.conf", "127.0.0.53", False, ("resolved", True, False)),
+        ("/usr/lib/systemd/resolv.conf", "127.0.0.53", True, ("resolved", True, False)),
+        ("/run/systemd/resolve/resolv.conf", "192.0.2.53", True, ("resolved", True, True)),
+        ("/etc/resolv.conf", "192.0.2.53", True, ("file", True, False)),
+        ("/etc/resolv.conf", "127.0.0.1", True, ("file", True, False)),
+        ("/etc/resolv.conf", "192.0.2.53", False, ("file", False, False)),
+    ],
+)
+def test_the_resolver_is_the_one_that_programs_use(target, server, runs, expected):
+    layout = resolver_layout(target, f"nameserver {server}\n", resolved_runs=runs)
+    assert (layout["resolver"], layout["uses_resolved"], layout["bypasses_stub"]) == expected
