@@ -180,6 +180,9 @@ def hosts_up(console: Console, settings: Settings, command: str) -> list[Host]:
                 host.name: most if furnished.suits(settings, host) else images[host.release or settings.release]
                 for host in hosts
             }
+            for host in hosts:
+                if host.resolver:
+                    image_of[host.name] = furnished.with_resolver(console, settings, image_of[host.name])
             nodes.ensure(console, settings, hosts, image_of)
             ssh_keys.write_known_hosts(settings, everyone)
             nodes.wait_for_ssh(console, settings, hosts)

@@ -9,7 +9,7 @@ from __future__ import annotations
 import hashlib
 import json
 
-from lab import layers, mirror
+from lab import cloud, layers, mirror
 from lab.console import Console
 from lab.image import exists
 from lab.inventory import Host
@@ -44,6 +44,16 @@ def ensure(console: Console, settings: Settings, node_image: str) -> str:
         console.note(f"building a host image with {', '.join(PACKAGES)} preinstalled (about 10 s)")
         environment = {"PACKAGE_PROXY": mirror.package_proxy(settings), "PACKAGES": " ".join(PACKAGES)}
         layers.build(console, settings, image, node_image, INSTALL, environment=environment, command=["/sbin/init"])
+    return image
+
+
+def with_resolver(console: Console, settings: Settings, base: str) -> str:
+    """The name of an image that adds systemd-resolved to the base image."""
+    image = cloud.image_name(base)
+    if not exists(image):
+        console.note("building a host image with systemd-resolved (about 10 s)")
+        environment = {"PACKAGE_PROXY": mirror.package_proxy(settings)}
+        layers.build(console, settings, image, base, cloud.INSTALL, environment=environment, command=[cloud.INIT])
     return image
 
 

@@ -23,8 +23,10 @@ HOSTS = {"small": {"node-1": 101, "node-2": 102, "node-3": 103}, "trial": {"tria
 VIP_INDEX = 100
 MEMORY_MB = 8192
 RESPONSE_TOKENS = 7
-#: Set up like a server from Debian's installer: no preinstalled packages, two addresses, data disks, no root login.
+#: Set up like a server from Debian's installer: no preinstalled packages, two addresses, data disks.
 LIKE_SERVER = "node-2"
+#: The layout of systemd-resolved (lab/cloud.py) and the index of the SSH address. Other hosts have neither.
+CLOUD = {"node-1": ("stub", 181), "node-2": ("uplink", 182), "node-3": ("global", 183)}
 #: Where tests/e2e/test_alertmanager.py listens.
 ALERT_WEBHOOK = "http://127.0.0.1:9999/people"
 #: API consumers that may act for one tenant only, for tests/e2e/test_access.py.
@@ -54,7 +56,9 @@ def install_collection(console: Console, settings: Settings) -> None:
 def new_inventory_arguments(settings: Settings) -> list[str]:
     hosts = ",".join(f"{name}={settings.address(index)}" for name, index in HOSTS[settings.size].items())
     values = {"": "inventory", "_name": "lab", "_hosts": hosts, "_user": "root", "_subnet": str(settings.subnet)}
-    if settings.size == "small":  # the trial has neither, as an inventory with the default options
+    if settings.size == "small":  # the trial keeps the default options
+        ssh_hosts = ",".join(f"{name}={settings.address(index)}" for name, (_layout, index) in CLOUD.items())
+        values |= {"_user": "deploy", "_ssh_hosts": ssh_hosts}
         values |= {"_vip": settings.address(VIP_INDEX), "_alert_webhook": ALERT_WEBHOOK}
     return [word for suffix, value in values.items() for word in ("-e", f"new_inventory{suffix}={value}")]
 
@@ -105,8 +109,11 @@ def container_settings(settings: Settings, addresses: Mapping[str, str]) -> dict
             "lab_memory_mb": MEMORY_MB,
             "ollama_models": "{{ lab_models }}",  # a host variable, to override group_vars/ollama.yml
             "ollama_allow_cpu": True,  # the lab's build has no GPU libraries
-            **({"lab_like_server": True, "ansible_user": "deploy"} if name == LIKE_SERVER else {}),
+            **({"lab_like_server": True} if name == LIKE_SERVER else {}),
         }
+        if name in CLOUD:
+            layout, index = CLOUD[name]
+            hosts[name] |= {"lab_resolver": layout, "lab_ssh_address": settings.address(index)}
     # The end-to-end tests run their clients on the first host.
     return {"all": {"hosts": hosts, "children": {"clients": {"hosts": {next(iter(hosts)): None}}}}}
 

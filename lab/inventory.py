@@ -24,6 +24,8 @@ class Host:
     memory_mb: int = DEFAULT_MEMORY_MB  # what it may use, not what is set aside for it
     like_server: bool = False  # its files and names as Debian's installer and an administrator leave them
     full_name: str = ""  # if the inventory lists it by that
+    resolver: str = ""  # a layout of systemd-resolved from lab/cloud.py
+    ssh_address: str = ""  # a further address, on a host with a resolver layout
 
     @property
     def listed(self) -> str:
@@ -88,7 +90,10 @@ def parse(*inventories: Mapping[str, Any], source: str = "the inventory") -> lis
             raise LabError(f"Host {name} has lab_memory_mb {memory!r} in {source}.", "Use an integer of at least 256.")
         like_server = bool(host_vars.get("lab_like_server", False))
         release, full_name = str(host_vars.get("lab_release", "")), name if "." in name else ""
-        hosts.append(Host(name.split(".")[0], index, tuple(groups[name]), release, memory, like_server, full_name))
+        cloud = str(host_vars.get("lab_resolver", "")), str(host_vars.get("lab_ssh_address", ""))
+        hosts.append(
+            Host(name.split(".")[0], index, tuple(groups[name]), release, memory, like_server, full_name, *cloud)
+        )
     if not hosts:
         raise LabError(f"There are no hosts in {source}.", "Add a host with a lab_address_index to a group.")
     return hosts

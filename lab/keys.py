@@ -47,8 +47,9 @@ def known_hosts(entries: Iterable[tuple[str, str, str]]) -> str:
 
 def write_known_hosts(settings: Settings, hosts: Iterable[Host]) -> None:
     entries = [
-        (host.name, settings.address(host.index), host_key(settings, host).with_suffix(".pub").read_text())
+        (host.name, address, host_key(settings, host).with_suffix(".pub").read_text())
         for host in hosts
+        for address in filter(None, (settings.address(host.index), host.ssh_address))
     ]
     (settings.directory / "ssh" / "known_hosts").write_text(known_hosts(entries), encoding="ascii")
 

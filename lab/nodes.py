@@ -13,7 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
-from lab import kernel, keys
+from lab import cloud, kernel, keys
 from lab.command import output, run
 from lab.console import Console, count
 from lab.errors import LabError
@@ -156,8 +156,10 @@ def _create(console: Console, settings: Settings, host: Host, image: str) -> Non
         "etc/ssh/ssh_host_ed25519_key": (key.read_bytes(), 0o600),
         "etc/ssh/ssh_host_ed25519_key.pub": (key.with_suffix(".pub").read_bytes(), 0o644),
     }
+    files["home/deploy/.ssh/authorized_keys"] = (files["root/.ssh/authorized_keys"][0], 0o644)
+    if host.resolver:
+        files |= cloud.files(host.resolver, nameservers(texts), host.ssh_address)
     if host.like_server:
-        files["home/deploy/.ssh/authorized_keys"] = (files["root/.ssh/authorized_keys"][0], 0o644)
         files |= {f"{path[1:]}/lost+found/": (b"", 0o700) for path in data_directories(host)}
         files["etc/lab/second-address"] = (f"{SECOND_NETWORK}.{host.index}/24\n".encode(), 0o644)
     archive = files_archive(files)

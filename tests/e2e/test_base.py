@@ -9,6 +9,7 @@ from tests.e2e.conftest import RABBITMQ_PORTS
 # Program to the ports on which it may listen for other hosts; all of them speak TLS or, for the database, demand it.
 EXPOSED = {
     "sshd": {22},
+    "systemd-resolve": {5355},  # LLMNR, which Debian enables and the firewall blocks
     "consul": {8300, 8301, 8501, 8503},
     "beam.smp": RABBITMQ_PORTS,
     "epmd": {4369},
