@@ -171,6 +171,8 @@ def site(console: Console, settings: Settings) -> Progress:
     limit = settings.limit or ",".join(host.listed for host in chosen)
     if limit:
         arguments += ["--limit", limit]
+    if chosen:  # the key check cannot read the hosts that were never created
+        arguments += ["--extra-vars", "pki_replace_ca=new-platform"]
     progress = playbook(
         console,
         settings,
