@@ -3,6 +3,9 @@ release_summary: >-
   The collection now installs and operates the whole platform, from the load balancers to the model servers, on one, three or more hosts.
 major_changes:
   - >-
+    The defaults are Consul 1.22.7, Envoy 1.38.3 for sidecars, and Ollama 0.24.0. ``site`` upgrades to them unless the inventory sets the versions, and Consul
+    cannot be downgraded; see ``docs/artifacts.md``.
+  - >-
     ``new_inventory`` writes a complete inventory with generated secrets. ``site`` works from an installed collection, builds the runtime and the agent
     image, and ends with a test request.
   - New roles for the request path - HAProxy, keepalived, Kong, Envoy, Fabio, Docker Swarm, an image registry, agents, workers, an autoscaler and Ollama.
@@ -19,6 +22,20 @@ major_changes:
   - With ``platform_backup_bucket``, encrypted backups go to S3-compatible storage. ``restore_drill`` tests them, and ``rebuild`` restores a whole platform.
   - The playbook ``recover`` restores clusters that have lost their quorum for good. It prints what is lost and needs a confirmation.
 minor_changes:
+  - >-
+    new_inventory - new options for SSH addresses, a bastion and a Kong pair. Three or more hosts always get monitoring, and ``site`` prints the status page's
+    address. ``alertmanager_receivers`` is optional.
+  - >-
+    kong - the default is Kong's 3.9.3 package for Debian 12 on x86_64. If you use your own 3.9.1 package, set ``kong_version``.
+  - >-
+    preflight - checks that each needed download is available, and that ``platform_address`` is on an interface of the host.
+  - >-
+    ollama, otel_collector, victorialogs - the roles include the checksums of their default versions. Your own build under the publisher's file name needs
+    ``<role>_artifact_sha256``.
+  - >-
+    rabbitmq - ``site`` stops before it gives a new or lower limit to a queue that holds messages, unless ``rabbitmq_accept_message_loss`` names the queue.
+  - >-
+    base - the role keeps a running time service, accepts ``base_time_servers``, and fails if the clock is not synchronized.
   - prometheus - new alerts for the error budget, a missing agent, keepalived, unreachable stores, dead letters, stalled queues, file systems and clocks.
   - prometheus - new alerts for failures of Prometheus, Alertmanager and service discovery. The Watchdog stops while notifications fail.
   - prometheus - new alerts for latency, the certificate that clients get, backups, PostgreSQL's statistics, PgBouncer and logs. Alerts have ``runbook_url``.
@@ -76,9 +93,6 @@ minor_changes:
     Components that share a host now divide its memory, so ``site`` lowers the default memory limits of Redis, RabbitMQ, PostgreSQL, Chroma, Qdrant and Neo4j
     on such hosts. Read ``docs/sizing.md`` first if they hold much data.
   - agent - agents also run on Swarm managers that are in the group ``agents``.
-  - >-
-    envoy - the default sidecar is Envoy 1.33.14, which the default Consul supports. It stays 1.38.3 with Consul 1.21 or ``envoy_ignore_compatibility``. Add
-    the new file to your mirror, or set ``envoy_version``.
   - redis - with Sentinel, the health check of ``redis.service.consul`` is the service ``redis-role``, and its timeout is 0.8 s instead of 2 s.
   - swarm - ``swarm_restart_drain`` is true by default if another host runs agents.
   - runtime - workers process the echo backend's tasks like any other task. Throughput results from its former shortcut are withdrawn.
@@ -88,6 +102,11 @@ breaking_changes:
     ``restore`` and the other components. The paths in a checkout are unchanged.
   - Preflight no longer treats Swarm managers as Fabio hosts. List those hosts in the group ``fabio``.
 security_fixes:
+  - >-
+    With Fabio 1.7.3, a double-encoded path could reach a service that the gateway had not authorized. Your own load balancers must reject such paths; see
+    ``docs/gateway.md``.
+  - >-
+    docker - the role installs ``apparmor`` where the kernel enables it. Without the package, containers ran unconfined. Rebuild offline bundles.
   - >-
     With consumers, agents serve only requests whose identity the load balancers have signed, over HTTP and gRPC. Before, Fabio and the agents' ports needed
     no key, and with Kong the header ``Connection`` removed a caller's tenant restriction. Programs that call agents directly must sign their requests.
@@ -105,6 +124,35 @@ security_fixes:
     keys and the tracing and monitoring passwords if others can read the journals.
   - A tarball that was built from a checkout contained its inventories and their secrets. Inventories, vaults and keys are no longer included.
 bugfixes:
+  - >-
+    Applications receive paths such as ``report%231`` unchanged. Other routes to Fabio return 400 for such paths.
+  - >-
+    Playbooks stop before any change if the controller's CA, ``identity.keys`` or ``applications.key`` is missing or differs from the hosts' key.
+  - >-
+    Every restore, recovery, replacement and rotation validates its options, hosts and data first. A PostgreSQL restore across a WAL gap needs
+    ``restore_accept_data_loss``.
+  - >-
+    ``rebuild`` restores the data before it starts agents and applications, and lists what it did not restore.
+  - >-
+    A CA rotation updates the agents and the services that load the CA only at startup. After a rotation with an earlier release, run ``agents`` and
+    ``rolling_restart``.
+  - >-
+    ``recover`` recovers each application's Redis. ``replace_host`` removes the old Swarm node.
+  - >-
+    consul - ``.consul`` resolves on Debian 12's cloud images, and when systemd-resolved has a global DNS server.
+  - >-
+    redis - a Sentinel switchover keeps writes paused until its result is known. Before, the old master could accept writes that were then lost.
+  - >-
+    neo4j - a backup sets Consul's maintenance mode, so ``ServiceFails`` reports an outage 3 minutes earlier. A restore no longer takes ``-e
+    restore_replace_data=false`` for consent.
+  - >-
+    New inventories download SmolLM2 from revision ``12fd25f77366fa6b3b4b768ec3050bf629380bac``. Put it into an existing ``group_vars/ollama.yml``.
+  - >-
+    base - the role no longer overrides Redis's ``vm.overcommit_memory``.
+  - >-
+    failover - process faults no longer make Patroni's watchdog reset the host.
+  - >-
+    The modules flush the files that they write, so the files survive a power cut.
   - redis - a slow planned failover with Sentinel no longer lets the old master accept a write between two pauses.
   - prometheus - ``RequestsFail`` and ``AnswersFail`` fire at low traffic and at every scrape interval. ``CertificateExpires`` continues after the expiry.
   - prometheus - a failed scrape alone no longer counts as a lost leader, and a dead agent no longer hides ``ServiceFails`` on its host.
