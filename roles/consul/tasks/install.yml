@@ -11,7 +11,7 @@
 
 - name: Install the packages for DNS forwarding
   sutazai.platform.packages:
-    name: "{{ (['dnsmasq-base'] if __consul_host.resolver == 'file' else []) + (['iproute2'] if __consul_host.uses_resolved else []) }}"
+    name: [dnsmasq-base, iproute2]
   when:
     - consul_dns_forwarding
     - __consul_host.uses_resolved or not __consul_host.forwarder_installed
