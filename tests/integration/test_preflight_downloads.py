@@ -87,7 +87,7 @@ def test_the_artifacts_of_every_role_can_be_listed_before_the_role_runs():
     assert found["runtime"][0]["build"] == "runtime-debian-12"
 
 
-def test_the_controller_reads_a_missing_checksum_once_and_pins_nothing(tmp_path, tls, monkeypatch):  # noqa: F811 - a fixture
+def test_the_controller_reads_a_missing_checksum_once_and_pins_nothing(tmp_path, tls, monkeypatch):  # noqa: F811 - an imported fixture
     monkeypatch.setenv("SSL_CERT_FILE", tls[1])
     requests = []
     with serving({"/sums": f"{SHA256}  tool\n".encode()}, requests, tls[0]) as url:
@@ -133,7 +133,7 @@ def test_the_python_index_is_needed_until_the_runtime_is_built(tmp_path, monkeyp
     assert requests == ["/hatchling/"]
 
 
-def test_an_unknown_ca_is_an_error_unless_the_host_has_no_cas_yet(tmp_path, tls, monkeypatch):  # noqa: F811 - a fixture
+def test_an_unknown_ca_is_an_error_unless_the_host_has_no_cas_yet(tmp_path, tls, monkeypatch):  # noqa: F811 - an imported fixture
     with serving({"/": BODY}, [], tls[0]) as url:
         monkeypatch.setattr(reachability, "SYSTEM_CAS", tls[1])
         assert "CERTIFICATE_VERIFY_FAILED" in reachability.errors([options(url=url)])[0]

@@ -78,10 +78,12 @@ class Tree:
         found = {role for name in variables for role in re.findall(rf"\b{name}: '?(\w+)\b(?!\.)", text)}
         if not variables or any(f"loop_var: {name}" in text for name in variables):
             found |= set(ROLE.findall(text))
-        for entry, alone in re.findall(r"roles_with\('(\w+)'[^)]*\)\s*(\| selectattr\('alone'\))?", text):
+        restarted_for_ca = {name for name, role in self.table.roles().items() if role.loads_ca == "restart"}
+        selected = {"alone": self.alone, "loads_ca": restarted_for_ca}
+        for entry, key in re.findall(r"roles_with\('(\w+)'[^)]*\)+\s*(?:\| selectattr\('(\w+)')?", text):
             # restore.yml imports discovery.yml, but does not restart every role that has a backup.
             if entry in entries or entry not in ("backup", "restore"):
-                found |= self.having(entry) & (self.alone if alone else self.tasks.keys())
+                found |= self.having(entry) & selected.get(key, self.tasks.keys())
         if any(one.chosen_by and one.chosen_by in text for one in self.table.components):
             found |= {role.name for one in self.table.components if one.chosen_by for role in one.roles}
         return found
