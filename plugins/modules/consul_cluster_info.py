@@ -179,7 +179,7 @@ def unresolved(names: list[str]) -> list[str]:
             socket.getaddrinfo(name, None)
         except OSError as error:
             problems.append(
-                f"{name} does not resolve on this host ({error}). Check consul-dns.service (with systemd-resolved, consul-dns-scope.service) and /etc/resolv.conf."
+                f"{name} does not resolve on this host ({error}). Check consul-dns.service or consul-dns-scope.service, and /etc/resolv.conf."
             )
     return problems
 

@@ -11,7 +11,8 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from ..firewall.host import NFT, Table, read, write
+from ..common import durable
+from ..firewall.host import NFT, Table, read
 from .rules import TABLE
 
 SAVED = Path("/etc/sutazai-applications.nft")
@@ -101,10 +102,10 @@ class Host(Table):
         for address in gateways:
             self.run(*add_address(address))
         if not self.is_saved(ruleset, gateways):
-            write(SAVED, ruleset)
-            write(UNIT, unit_text(gateways))
+            durable.write(SAVED, ruleset)
+            durable.write(UNIT, unit_text(gateways))
             DROP_IN.parent.mkdir(mode=0o755, exist_ok=True)
-            write(DROP_IN, DROP_IN_TEXT)
+            durable.write(DROP_IN, DROP_IN_TEXT)
             self.run("systemctl", "enable", UNIT.name)  # also reloads systemd
         self.run("systemctl", "start", UNIT.name)  # a restart would also restart Docker
 
