@@ -5,7 +5,7 @@ STAGE = $(BIN)/python -m tests.tools
 export SUITE SCENARIO DEBIAN ARGS
 
 .PHONY: test test-all lint quality sanity unit newest integration molecule e2e bench docs site changelog runtime-test runtime-wheel runtime-archive runtime-proto runtime-requirements agent-image
-test: $(VENV_STAMP) ## Run all checks and one slow suite, as CI does (SUITE=clusters|failover|faults|growth|manual|servers|trial|upgrade|variants|none)
+test: $(VENV_STAMP) ## Run all checks, as CI does (SUITE= adds slow suites; see tests/README.md)
 	@$(STAGE) test
 test-all: $(VENV_STAMP) ## Run all checks and all slow suites
 	@$(STAGE) test-all

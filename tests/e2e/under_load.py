@@ -75,9 +75,8 @@ def leader_first(platform) -> list[str]:
     return sorted(installed.HOSTS["small"], key=lambda host: "PostgreSQL" not in leads(platform.nodes[host]))
 
 
-@pytest.mark.parametrize("position", range(3), ids=["leader", "second", "third"])
-def test_a_killed_host_loses_nothing(position, leader_first, platform):
-    host = leader_first[position]
+def kill_under_load(platform, host: str) -> Ledger:
+    """Checks that the other hosts resume and have every acknowledged write, then starts the host again."""
     led = leads(platform.nodes[host])
     with clients(timeout_seconds=10, memory=platform.has_memory) as ledger:
         ledger.wait_for_service()
@@ -91,6 +90,12 @@ def test_a_killed_host_loses_nothing(position, leader_first, platform):
             docker("start", host)
     print(f"\n{host} killed (it led: {led}): {ledger.figures()}")
     assert lost == {}
+    return ledger
+
+
+@pytest.mark.parametrize("position", range(3), ids=["leader", "second", "third"])
+def test_a_killed_host_loses_nothing(position, leader_first, platform):
+    ledger = kill_under_load(platform, leader_first[position])
     # After pg_rewind, a standby may need one more WAL record from the leader before it accepts connections.
     wait_until_healthy(meanwhile=ledger.insert_row)
     assert ledger.losses() == {}
@@ -211,3 +216,9 @@ def test_growth_to_five_hosts_fails_no_request(platform):
         units = "consul redis-server haproxy envoy-gateway fabio docker ollama celery-worker@inference"
         command = ["docker", "exec", LAB.container(name), "systemctl", "is-active", *units.split()]
         assert set(subprocess.run(command, capture_output=True, text=True, check=False).stdout.split()) == {"active"}
+
+
+def test_the_other_hosts_take_over_from_the_primary(platform):
+    """This test comes last, because it does not wait for the host's return."""
+    (primary,) = [node.name for node in platform.group("postgresql") if "PostgreSQL" in leads(node)]
+    kill_under_load(platform, primary)

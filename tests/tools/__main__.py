@@ -1,6 +1,6 @@
 """Usage: python -m tests.tools STAGE|test|test-all
 
-STAGE runs one stage and prints its output. `test` runs all stages and one slow suite, as CI does. `test-all` also runs the other slow suites.
+STAGE runs one stage and prints its output. `test` runs all stages, as CI does, and the slow suites that SUITE names. `test-all` runs every slow suite.
 """
 
 from __future__ import annotations

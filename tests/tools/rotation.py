@@ -1,18 +1,15 @@
-"""Which slow suite `make test` runs for a commit, and which roles CI applies to hosts."""
+"""The slow suites, and which roles CI applies to hosts."""
 
 from __future__ import annotations
 
-import subprocess
 from collections.abc import Mapping
-
-from tests.tools.run import CHECKOUT
 
 SUITES = {
     "applications": "the sample applications through a rolling update, killed hosts, a drain, a build and a removal",
     "clusters": "17 hosts with the six-node Redis Cluster: the install, check mode, a second run, end-to-end tests",
     "disasters": "three cold starts under load, and the recovery from two destroyed hosts",
     "failover": "the same 17 hosts: killed leaders, restores, scaling",
-    "faults": "each host killed in turn under load, and a rolling restart of every component",
+    "faults": "each host killed in turn under load, a rolling restart of every component, and a CA rotation",
     "growth": "growth from 3 to 5 hosts under load",
     "manual": "the tutorial and the manual's other shell examples, on the three-host lab",
     "outages": "a rolling restart of Redis and a killed host, under load",
@@ -21,9 +18,8 @@ SUITES = {
     "trial": "the one-host trial, with Ansible's own strategy and default settings",
     "upgrade": "an upgrade from the released commit under load",
     "variants": "three Molecule scenarios, and the newest Ansible",
+    "vm": "one emulated virtual machine: kernel settings, time, AppArmor, the watchdog, a reboot and a power cut",
 }
-#: Those that a commit selects from. The others run by name, and in `make test-all`.
-ROTATING = ("outages", "servers", "services", "trial", "variants")
 #: Applied to the three-host lab. Its second run of site fails if one of them is missing from the output.
 EVERY_RUN = frozenset(
     {
@@ -34,7 +30,6 @@ EVERY_RUN = frozenset(
         *("application_redis", "log_shipper", "victorialogs"),
     }
 )
-IN_ROTATION = {"envoy": "variants", "llama_server": "services"}
 FULL_LAB = "lab only: `make lab SIZE=full`"
 NO_SERVER = (
     "**never run with the real server in CI or the lab**; only the generated configuration and the tasks are tested"
@@ -42,6 +37,8 @@ NO_SERVER = (
 #: Roles that CI doesn't apply, and where they are tested.
 NEVER = {
     "chroma": FULL_LAB,
+    "envoy": "lab only: `make test SUITE=variants`",
+    "llama_server": "lab only: `make test SUITE=services`",
     "failover": "lab only: `make test SUITE=failover`",
     "flower": "lab only: `make molecule`",
     "jaeger": FULL_LAB,
@@ -56,26 +53,18 @@ NEVER = {
 }
 
 
-def suite_of(commit: str) -> str:
-    return ROTATING[int(commit, 16) % len(ROTATING)]
-
-
 def chosen(environment: Mapping[str, str]) -> list[str]:
-    """The suites that SUITE names, else the one that the commit's hash selects."""
+    """The suites that SUITE names."""
     wanted = environment.get("SUITE", "")
-    if wanted == "none":
+    if wanted in ("", "none"):
         return []
-    if wanted:
-        if unknown := [name for name in wanted.split(",") if name not in SUITES]:
-            raise SystemExit(f"SUITE={unknown[0]} is not known. Use {', '.join(SUITES)} or none.")
-        return wanted.split(",")
-    command = ["git", "rev-parse", "HEAD"]
-    return [suite_of(subprocess.run(command, cwd=CHECKOUT, check=True, capture_output=True, text=True).stdout)]
+    if unknown := [name for name in wanted.split(",") if name not in SUITES]:
+        raise SystemExit(f"SUITE={unknown[0]} is not known. Use {', '.join(SUITES)} or none.")
+    return wanted.split(",")
 
 
 def roles_table() -> str:
     rows = [("CI, every run", sorted(EVERY_RUN))]
-    rows += [(f"CI, in the rotating suite `{suite}`", [role]) for role, suite in IN_ROTATION.items()]
     rows += [(reason, [role for role in NEVER if NEVER[role] == reason]) for reason in dict.fromkeys(NEVER.values())]
     lines = ["| roles | applied to a host in |", "|---|---|"]
     return "\n".join([*lines, *(f"| {', '.join(roles)} | {when} |" for when, roles in rows)])

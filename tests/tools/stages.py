@@ -112,14 +112,14 @@ def platform_hosts() -> list[Step]:
     ]
 
 
-def platform_sound(second_run: bool = True) -> list[Step]:
+def platform_sound() -> list[Step]:
     """Installs the three-host platform as `make lab` does, and stops no service."""
     tests = ("tests/e2e", SMALL_INVENTORY, *extra())
     steps = [
         Step("converge", [*LAB, "up"], needs=["new hosts"], show=True),
         Step("the printed curl command works", [*TOOL, "curl"], needs=["converge"]),
         pytest("the API reference's examples", MANUAL, "-k", "api.md", needs=["converge"]),
-        *([Step("second run changes nothing", [*TOOL, "again"], needs=["converge"])] if second_run else []),
+        Step("second run changes nothing", [*TOOL, "again"], needs=["converge"]),
         pytest("the lab from end to end", "-n", "3", "-m", "not disruptive", *tests, needs=["converge"]),
     ]
     return with_environment(SMALL, steps)
@@ -135,6 +135,10 @@ def services() -> list[Step]:
     return [pytest("tests that stop a service", *arguments, environment=SMALL, needs=["converge"])]
 
 
+def takeover() -> list[Step]:
+    return [under_load("the leader's host is killed and nothing is lost", "take_over")]
+
+
 def outages() -> list[Step]:
     return [
         under_load("a rolling restart of Redis fails no request", "rolling_restart and redis"),
@@ -146,6 +150,10 @@ def faults() -> list[Step]:
     return [
         under_load("each host, killed in turn", "killed"),
         under_load("a rolling restart of everything fails no request", "rolling_restart and not redis"),
+        pytest(
+            "a second controller is rejected", "tests/e2e/second_controller.py", SMALL_INVENTORY, needs=["converge"]
+        ),
+        under_load("a CA rotation fails no request", "ca_rotation"),
     ]
 
 
@@ -216,6 +224,10 @@ def upgrade() -> list[Step]:
         Step("remove the lab", [*LAB, "down"]),
         pytest("from the released commit", "-s", "tests/e2e/upgrade.py", needs=["remove the lab"], show=True),
     ]
+
+
+def virtual_machine() -> list[Step]:
+    return [pytest("the roles on a virtual machine", "-s", "tests/e2e/virtual_machine.py", show=True)]
 
 
 def no_hosts() -> list[Step]:
@@ -304,14 +316,12 @@ def lanes(suites: Collection[str]) -> list[list[Part]]:
     """
     variants, large = "variants" in suites, {"clusters", "failover"} & set(suites)
     with_servers = "servers" in suites
-    # The trial is the longest rotating suite, and has a second run of its own.
-    second_run = set(suites) != {"trial"}
     local_tests = ["integration: modules against own servers", "runtime: tests and wheel"]
     return [
         [
             Part("lint", lint_quickly),
             Part("e2e", platform_hosts),
-            Part("e2e", lambda: platform_sound(second_run), after=local_tests),
+            Part("e2e", platform_sound, after=local_tests),
             *([Part("e2e", list, after=[TALKED])] if with_servers else []),  # only waits for the second lane
             *([Part("e2e", services)] if "services" in suites else []),
             *([Part("e2e", outages)] if "outages" in suites else []),
@@ -320,12 +330,14 @@ def lanes(suites: Collection[str]) -> list[list[Part]]:
             *([Part("e2e", applications)] if "applications" in suites else []),
             *([Part("e2e", disasters)] if "disasters" in suites else []),
             *([Part("e2e", growth)] if "growth" in suites else []),
+            Part("e2e", takeover),
             Part("e2e", no_hosts),
             *([Part("integration", integration_longest)] if with_servers else []),
             *([Part("molecule", lambda: molecule_stage(ci=True))] if variants else []),
             *([Part("trial", trial), Part("trial", no_hosts)] if "trial" in suites else []),
             *([Part("clusters", lambda: clusters(large)), Part("clusters", no_hosts)] if large else []),
             *([Part("upgrade", upgrade, after=[NEWEST] if variants else [])] if "upgrade" in suites else []),
+            *([Part("e2e", virtual_machine)] if "vm" in suites else []),
         ],
         [
             Part("quality", quality),

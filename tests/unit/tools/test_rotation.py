@@ -7,17 +7,13 @@ from tests.tools import rotation, skips, stages, typecheck
 
 
 def test_each_role_is_in_exactly_one_row_of_the_table():
-    assert sorted([*rotation.EVERY_RUN, *rotation.IN_ROTATION, *rotation.NEVER]) == sorted(roles())
+    assert sorted([*rotation.EVERY_RUN, *rotation.NEVER]) == sorted(roles())
     assert rotation.roles_table() in (CHECKOUT / "docs/support-matrix.md").read_text()
-
-
-def test_commits_reach_every_rotating_suite():
-    assert {rotation.suite_of(f"{number:040x}\n") for number in range(9)} == set(rotation.ROTATING)
 
 
 def test_suites_can_be_named():
     assert rotation.chosen({"SUITE": "growth,clusters"}) == ["growth", "clusters"]
-    assert rotation.chosen({"SUITE": "none"}) == []
+    assert rotation.chosen({"SUITE": "none"}) == rotation.chosen({}) == []
     with pytest.raises(SystemExit, match="SUITE=fast is not known"):
         rotation.chosen({"SUITE": "fast"})
 
@@ -32,12 +28,12 @@ def test_no_lane_waits_for_a_step_that_the_run_lacks(monkeypatch, suites):
     assert {name for part in parts for name in part.after} <= set(names)
 
 
-def test_the_rotating_suites_run_every_step_of_the_lab(monkeypatch):
+def test_the_suites_run_every_step_of_the_lab(monkeypatch):
     monkeypatch.setattr(stages, "servers", lambda *_size: {})
     monkeypatch.setattr(stages, "built", lambda *_names: {})
     runs = [
         {step.name for lane in stages.lanes([suite]) for part in lane for step in part.steps()}
-        for suite in rotation.ROTATING
+        for suite in rotation.SUITES
     ]
     steps = [*stages.e2e(), *stages.integration_database(), *stages.integration_broker()]
     assert {step.name for step in steps} <= set().union(*runs)
