@@ -134,8 +134,9 @@ def test_no_playbook_writes_beside_itself():
     lines = [
         line.strip() for name in names for line in (CHECKOUT / name).read_text().splitlines() if "playbook_dir" in line
     ]
-    assert lines == [  # both are only read
+    assert lines == [  # these are only read
         "playbook: \"{{ bundle_playbook | default(playbook_dir ~ '/site.yml') }}\"",
+        "__components: \"{{ (lookup('ansible.builtin.file', playbook_dir ~ '/../../../meta/components.yml') | from_yaml).components }}\"",
         '__rule_directory: "{{ playbook_dir }}/../roles/prometheus/files/rules"',
     ]
 
