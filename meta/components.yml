@@ -514,7 +514,8 @@ components:
     alone: true
     speaks: each
     operations:
-      <<: *stateless
+      recovery: {site: It has no quorum}
+      replacement: {site: The new machine needs nothing from the old one}
       backup: {none: The databases are in PostgreSQL's backup}
       restore: {none: The databases return with PostgreSQL}
       rotation: {shared: PgBouncer reloads the CA. The passwords are not rotated}
@@ -814,7 +815,8 @@ components:
     connect: "https://grafana.service.consul:3000"
     credentials: admin, grafana_admin_password
     operations:
-      <<: *telemetry
+      recovery: {reported: A copy is lost with its host}
+      replacement: {site: The new machine starts without history}
       backup: {excluded: Changes in the web interface are not saved}
       restore: {excluded: site creates the platform's dashboards}
       rotation: {shared: A script restarts it}
@@ -894,7 +896,8 @@ components:
     title: Off-site backups
     groups: [all]
     operations:
-      <<: *stateless
+      recovery: {site: It has no quorum}
+      replacement: {site: The new machine needs nothing from the old one}
       backup: {none: It uploads the other components' backups}
       restore: {none: rebuild.yml and restore_from_bucket.yml read the bucket}
       rotation: {shared: A rotation uploads the controller's new keys}

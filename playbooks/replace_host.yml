@@ -19,7 +19,7 @@
         __removed: "{{ hostvars[replace_host].group_names | select('match', '.*_removed$') | join(', ') }}"
         __clusters: "{{ hostvars[replace_host].group_names | intersect(['rabbitmq', 'redis', 'application_redis', 'postgresql']) }}"
         __left_out: >-
-          {{ (__clusters + ['consul_servers', 'swarm_managers']) | select('in', groups) | map('extract', groups) | flatten | union([replace_host])
+          {{ [__clusters, 'consul_servers', 'swarm_managers'] | flatten | select('in', groups) | map('extract', groups) | flatten | union([replace_host])
              | difference(ansible_play_hosts_all) | sort | join(', ') }}
         __problem: >-
           {{ 'not set. Pass the host name with -e replace_host=HOST' if replace_host is not defined

@@ -1,7 +1,7 @@
 ---
 # Runs tasks/restore.yml of the role __restore_only on the hosts of the role's first group (meta/components.yml).
 # With __restore_check_only, the role stops after its checks.
-- name: "Restore {{ __restore_only | default('nothing') }}{{ ' (checks only)' if __restore_check_only | default(false) else '' }}"
+- name: "Restore {{ __restore_only | default('nothing') ~ (' (checks only)' if __restore_check_only | default(false) else '') }}"
   hosts: >-
     {{ groups | sutazai.platform.roles_with('restore', '') | selectattr('role', 'equalto', __restore_only | default(''))
        | selectattr('role', 'in', __restorable) | map(attribute='group') | list | sutazai.platform.existing_groups(groups) }}

@@ -28,7 +28,7 @@
     fail_msg: >-
       {% if __valid %}base_time_servers is set, but the time service of {{ inventory_hostname }} is {{ __base_time_service or 'not managed' }}.
       Set base_time_service to chrony or systemd-timesyncd, or remove base_time_servers.
-      {%- else %}base_time_servers is {{ base_time_servers | to_json }}. Set it to a list of host names or IP addresses, without ports or options.{% endif %}
+      {% else %}base_time_servers is {{ base_time_servers | to_json }}. Set it to a list of host names or IP addresses, without ports or options.{% endif %}
     quiet: true
   vars:
     __valid: >-
