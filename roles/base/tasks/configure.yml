@@ -1,32 +1,23 @@
 ---
-# In place (unsafe_writes): in a container the file is a bind mount and can't be replaced by a rename.
-- name: Add the inventory's hosts to /etc/hosts
-  ansible.builtin.blockinfile:
-    path: /etc/hosts
-    block: |
-      {% for host in base_hosts %}
-      {{ hostvars[host]['platform_address'] }} {{ host if '.' in host else host ~ '.' ~ base_domain }} {{ __base_aliases[host] | default(host.split('.')[0]) }}
-      {% endfor %}
-    marker: "# {mark} sutazai.platform: the hosts of the inventory"
-    unsafe_writes: true
+- name: Read /etc/hosts
+  ansible.builtin.slurp:
+    src: /etc/hosts
+  register: __base_hosts_file
 
 # Debian's installer writes the host's own name to 127.0.1.1. Daemons that listen on platform_address alone aren't found there.
-- name: Remove the hosts' names from loopback entries in /etc/hosts
-  ansible.builtin.replace:
-    path: /etc/hosts
-    regexp: "{{ __base_loopback_names }}"
-    replace: '\1'
-    unsafe_writes: true
+- name: Add the inventory's hosts to /etc/hosts, and remove their loopback entries
+  sutazai.platform.files:
+    files:
+      - path: /etc/hosts
+        content: "{{ lookup('sutazai.platform.template', 'hosts.j2') | regex_replace(__base_loopback_names, __base_other_names, multiline=true) }}"
+        in_place: "{{ __base_in_container }}" # a bind mount cannot be replaced
+  vars:
+    __base_other_names: '\1'
 
-# vm.overcommit_memory belongs to Redis. An entry that an earlier release left in this file would override it at boot.
 - name: Set kernel parameters
-  ansible.posix.sysctl:
-    name: "{{ item.key }}"
-    value: "{{ omit if item.value is none else item.value }}"
-    state: "{{ 'absent' if item.value is none else 'present' }}"
-    reload: "{{ item.value is not none }}"
-    sysctl_file: /etc/sysctl.d/90-sutazai.conf
-  loop: "{{ {'vm.overcommit_memory': none} | combine(base_sysctl) | dict2items }}"
-  loop_control:
-    label: "{{ item.key }}"
+  sutazai.platform.files:
+    files:
+      - path: /etc/sysctl.d/90-sutazai.conf
+        content: "{{ lookup('sutazai.platform.template', 'sysctl.conf.j2') }}"
+        validate: /sbin/sysctl -p %s # applies the values, so the file is saved only after the kernel has accepted them
   when: not __base_in_container

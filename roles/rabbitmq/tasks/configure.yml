@@ -1,11 +1,9 @@
 ---
 - name: Write the Erlang cookie
-  ansible.builtin.copy:
-    content: "{{ rabbitmq_erlang_cookie }}"
-    dest: "{{ __rabbitmq_home }}/.erlang.cookie"
-    owner: rabbitmq
-    group: rabbitmq
-    mode: "0400"
+  sutazai.platform.files:
+    files:
+      - {path: "{{ __rabbitmq_home }}/.erlang.cookie", content: "{{ rabbitmq_erlang_cookie }}", owner: rabbitmq, group: rabbitmq, mode: "0400"}
+  diff: false
   no_log: true
 
 # rabbitmq.conf comes last: with it the unit may start.

@@ -1,9 +1,10 @@
 ---
 - name: Enable memory overcommit for Redis snapshots
-  ansible.posix.sysctl:
-    name: vm.overcommit_memory
-    value: "1"
-    sysctl_file: /etc/sysctl.d/60-redis.conf
+  sutazai.platform.files:
+    files:
+      - path: /etc/sysctl.d/60-redis.conf
+        content: vm.overcommit_memory=1
+        validate: /sbin/sysctl -p %s # applies the value
   when: ansible_facts['virtualization_role'] | default('') != 'guest' or ansible_facts['virtualization_type'] | default('') not in __redis_containers
 
 - name: Configure Redis Sentinel

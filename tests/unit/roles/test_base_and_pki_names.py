@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import re
+from base64 import b64encode
 
 import pytest
 
@@ -10,17 +10,25 @@ from tests.unit.roles.rendering import Role
 from tests.unit.roles.role_checks import errors
 
 
-def base(*hosts: str) -> Role:
+def hosts_file(before: str, *hosts: str) -> str:
     addresses = {host: {"platform_address": f"10.20.0.{number}"} for number, host in enumerate(hosts, 21)}
     inventory = {"groups": {"all": list(hosts)}, "hostvars": addresses, "platform_domain": "platform.internal"}
-    return Role("base", inventory, ansible_facts={})
+    role = Role("base", inventory, ansible_facts={}, __base_hosts_file={"content": b64encode(before.encode()).decode()})
+    task = role.loader.load_from_file(str(role.directory / "tasks/configure.yml"), trusted_as_template=True)[1]
+    role.templar.available_variables = role.variables | task["vars"]
+    return role.templar.template(task["sutazai.platform.files"]["files"][0]["content"])
+
+
+def test_only_the_marked_lines_are_replaced():
+    marker = "sutazai.platform: the hosts of the inventory"
+    text = f"# Büro {{{{ x }}}}\n\n# BEGIN {marker}\n%s\n# END {marker}\n10.0.0.1\tgateway\n"
+    assert hosts_file(text % "10.0.0.2 removed", "a") == text % "10.20.0.21 a.platform.internal a"
+    assert "gateway" in hosts_file(hosts_file(text.replace("# END", "#"), "a"), "a")
 
 
 def test_every_host_has_its_full_and_its_short_name():
-    role = base("rabbitmq-1", "rabbitmq-2.example.com", "rabbitmq-3.platform.internal")
-    tasks = role.loader.load_from_file(str(role.directory / "tasks/configure.yml"), trusted_as_template=True)
-    block = role.templar.template(tasks[0]["ansible.builtin.blockinfile"]["block"])
-    assert block.splitlines() == [
+    text = hosts_file("", "rabbitmq-1", "rabbitmq-2.example.com", "rabbitmq-3.platform.internal")
+    assert text.splitlines()[1:-1] == [
         "10.20.0.21 rabbitmq-1.platform.internal rabbitmq-1",
         "10.20.0.22 rabbitmq-2.example.com rabbitmq-2",
         "10.20.0.23 rabbitmq-3.platform.internal rabbitmq-3",
@@ -45,12 +53,11 @@ def test_every_host_has_its_full_and_its_short_name():
     ],
 )
 def test_no_host_is_found_at_a_loopback_address(line, left):
-    """As the module ansible.builtin.replace does it."""
-    pattern = base("rabbitmq-1", "rabbitmq-3.example.com", "localhost").value("__base_loopback_names")
+    hosts = ("rabbitmq-1", "rabbitmq-3.example.com", "localhost")
     around = "# hosts\n{}\n10.0.0.1 gateway\n" if line.endswith("\n") else "# hosts\n{}"
-    once = re.sub(pattern, r"\1", around.format(line), flags=re.MULTILINE)
-    assert once == around.format(left)
-    assert re.sub(pattern, r"\1", once, flags=re.MULTILINE) == once
+    once = hosts_file(around.format(line), *hosts)
+    assert once.partition("# BEGIN")[0] == around.format(left)
+    assert hosts_file(once, *hosts) == once
 
 
 def pki(name: str) -> Role:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible_collections.sutazai.platform.plugins.module_utils.bundle.contents import flatten
 
 from tests.unit.roles.rendering import Role
 
@@ -55,10 +56,27 @@ def test_apparmor_is_installed_where_the_kernel_enables_it(found: list[str]) -> 
 
 
 def test_base_leaves_memory_overcommit_to_redis() -> None:
-    role = Role("base", {"group_names": ["application_redis"]})
-    task = last_task(role, "configure.yml")
-    (item,) = (item for item in role.templar.template(task["loop"]) if item["key"] == "vm.overcommit_memory")
-    assert Role("base", {"item": item}).templar.template(task["ansible.posix.sysctl"]["state"]) == "absent"
+    assert "vm.overcommit_memory" not in Role("base", {}).value("base_sysctl")
+
+
+def test_the_sysctl_file_has_only_the_configured_values() -> None:
+    role = Role("base", {}, base_sysctl={"a": True, "b": None, "c": "1 2"})
+    (file,) = role.templar.template(last_task(role, "configure.yml")["sutazai.platform.files"]["files"])
+    assert file["content"].splitlines()[1:] == ["a=1", "c=1 2"]
+
+
+@pytest.mark.parametrize(
+    ("name", "file", "path"),
+    [
+        ("rabbitmq", "configure.yml", ".erlang.cookie"),
+        ("redis", "configure.yml", "/etc/sysctl.d/"),
+        ("application_redis", "install.yml", "/etc/sysctl.d/"),
+    ],
+)
+def test_files_that_a_boot_needs_are_written_durably(name: str, file: str, path: str) -> None:
+    role = Role(name, {})
+    tasks = flatten(role.loader.load_from_file(str(role.directory / "tasks" / file)))
+    assert "sutazai.platform.files" in next(task for task in tasks if path in str(task) and "block" not in task)
 
 
 def test_an_offline_bundle_has_the_packages_that_depend_on_the_host() -> None:
