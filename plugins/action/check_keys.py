@@ -8,13 +8,21 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
-from ansible_collections.sutazai.platform.plugins.plugin_utils.key_comparison import Comparison
-from ansible_collections.sutazai.platform.plugins.plugin_utils.stored_keys import APPLICATIONS, IDENTITY, REMEDY, create
+from ansible_collections.sutazai.platform.plugins.plugin_utils.key_comparison import Comparison, lacks
+from ansible_collections.sutazai.platform.plugins.plugin_utils.stored_keys import (
+    APPLICATIONS,
+    IDENTITY,
+    REMEDY,
+    KeyFile,
+    checked,
+    create,
+)
 
 OPTIONS = {
     "hosts": {"type": "dict", "required": True},
     "ca_directory": {"type": "path", "required": True},
     "replace_ca": {"type": "str", "default": ""},
+    "replace_keys": {"type": "str", "default": ""},
     "installing": {"type": "bool", "default": False},
 }
 
@@ -39,6 +47,10 @@ class ActionModule(ActionBase):
         if comparison.problems:
             heading = f"This controller lacks the platform's keys. {REMEDY}"
             return {"failed": True, "msg": "\n- ".join([heading, *comparison.problems])}
+        for file in (IDENTITY, APPLICATIONS):
+            keys = self.inventory_keys(file, comparison, variables)
+            if error := comparison.replaced(file, keys, options["replace_keys"]):
+                return {"failed": True, "msg": error}
         for name, reason in comparison.unread.items():
             Display().warning(f"The keys of {name} were not compared: {reason}")
         # Other roles that are applied alone, in a later run, cannot check the hosts before they need a key.
@@ -47,6 +59,17 @@ class ActionModule(ActionBase):
             for path in new:
                 create(path)
         return {"changed": bool(new), "ca_accepted": accepted, "unused": [path.name for path in unused]}
+
+    def inventory_keys(self, file: KeyFile, comparison: Comparison, variables: dict[str, Any]) -> dict[str, list[str]]:
+        """The value of the file's variable for each host that uses such a key."""
+        keys = {}
+        for name, host in comparison.hosts.items():
+            if lacks(file, [], host) and any(name in variables["groups"].get(group, []) for group in file.groups):
+                scope = variables["hostvars"][name]
+                value = self._templar.template((scope if file.variable in scope else variables).get(file.variable))
+                if value is not None:
+                    keys[name] = checked(value if file == IDENTITY else [value], file.variable)
+        return keys
 
     def compare_files(self, comparison: Comparison, variables: dict[str, Any]) -> list[Path]:
         """Returns the files that may be created."""

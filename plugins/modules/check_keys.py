@@ -8,7 +8,8 @@ short_description: Fail if the controller lacks a key that the hosts use
 version_added: "0.2.0"
 description:
   - Compares the CA, C(identity.keys) and C(applications.key) on the controller with the hosts' fingerprints. The role C(pki) runs this action.
-  - Reads the variables C(platform_state_directory) and C(pki_ca_passphrase). A key that the inventory sets is not compared.
+  - Reads the variables C(platform_state_directory) and C(pki_ca_passphrase).
+  - If C(platform_identity_keys) or C(platform_applications_key) is set, compares that variable instead of the file.
 options:
   hosts:
     description: The result of M(sutazai.platform.deployed_keys_info) for each host.
@@ -20,6 +21,10 @@ options:
     required: true
   replace_ca:
     description: The code from the error message, which accepts a missing or different CA.
+    type: str
+    default: ""
+  replace_keys:
+    description: The codes from the error message, separated by commas, which accept changed keys in the inventory.
     type: str
     default: ""
   installing:

@@ -11,9 +11,13 @@ from typing import Any
 from ansible_collections.sutazai.platform.plugins.filter.key_fingerprint import key_fingerprint
 from ansible_collections.sutazai.platform.plugins.module_utils.applications.stores import with_passwords
 from ansible_collections.sutazai.platform.plugins.plugin_utils import ca_comparison
-from ansible_collections.sutazai.platform.plugins.plugin_utils.stored_keys import IDENTITY, KeyFile, read
+from ansible_collections.sutazai.platform.plugins.plugin_utils.stored_keys import APPLICATIONS, IDENTITY, KeyFile, read
 
 NEW_PLATFORM = "new-platform"
+EFFECTS = {
+    IDENTITY: "Requests then fail until the agents are updated. A rotation that keeps the old key in the list avoids that.",
+    APPLICATIONS: "The applications then lose access to their stores until the run finishes, and their Redis needs a restart.",
+}
 
 
 def password_digest(store: str, key: str) -> str:
@@ -70,3 +74,17 @@ class Comparison:
         elif not keys and (names := [name for name in self.unread if name in holders]) and needed:
             self.problems.append(f"{self.unknown(path, names)} {replacement}")
         return not keys and not names
+
+    def replaced(self, file: KeyFile, keys: Mapping[str, list[str]], consent: str) -> str:
+        """The error, or "", for the keys that the inventory gives each host. A consent code is valid only for these keys."""
+        names = [name for name in keys if lacks(file, keys[name], self.hosts[name])]
+        if not names:
+            return ""
+        code = f"{file.name.partition('.')[0]}-{key_fingerprint(keys[names[0]][0])[:8]}"
+        if code in consent.split(","):
+            return ""
+        codes = ",".join(filter(None, (consent, code)))
+        return (
+            f"{file.variable} lacks the key that these hosts use: {', '.join(names)}. Restore the previous value from "
+            f"your vault or from {file.name}. To replace the key instead, add -e pki_replace_keys={codes}. {EFFECTS[file]}"
+        )

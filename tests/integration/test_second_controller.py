@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+import json
 import re
 import shutil
 import subprocess
 from pathlib import Path
 
 import pytest
+from ansible_collections.sutazai.platform.plugins.filter.key_fingerprint import key_fingerprint
+from ansible_collections.sutazai.platform.plugins.plugin_utils.key_comparison import password_digest
 
+from tests.integration.modules import run_ansible
 from tests.integration.noting_roles import Platform
 
 DOWN = """
@@ -84,3 +88,31 @@ def test_the_right_controller_is_checked_once_while_a_host_is_down(platform: Pla
     assert done.stdout.count(COMPARISON) == 1
     assert "The keys of down were not compared" in done.stderr
     assert platform.noted() == (state / "identity.keys").read_text().split()
+
+
+def test_the_inventorys_keys_change_only_in_a_rotation_or_with_consent(tmp_path: Path) -> None:
+    old, new = "o" * 32, "n" * 32
+    deployed = {"trusted": [], "issued": [], "managed": False, "identity": [key_fingerprint(old)]}
+    deployed["passwords"] = {"shop/redis": password_digest("shop/redis", old)}
+    check = {"hosts": {"a": {"deployed": deployed}}, "ca_directory": str(tmp_path), "replace_keys": "{{ consent }}"}
+    play = {"hosts": "localhost", "gather_facts": False, "tasks": [{"sutazai.platform.check_keys": check}]}
+    (tmp_path / "play.yml").write_text(json.dumps([play]))
+
+    def error(identity: list[str], applications: str, consent: str = "") -> str:
+        host = {"platform_identity_keys": "{{ vault }}", "vault": identity, "platform_applications_key": applications}
+        groups = {group: {"hosts": {"a": host}} for group in ("load_balancers", "agents")}
+        (tmp_path / "hosts.yml").write_text(json.dumps(groups))
+        done = run_ansible(
+            "ansible-playbook", f"-i{tmp_path}/hosts.yml", f"-econsent={consent}", f"{tmp_path}/play.yml"
+        )
+        assert new not in done.stdout + done.stderr
+        return done.stdout + done.stderr if done.returncode else ""
+
+    assert not error([new, old], old)
+    consent = ""
+    for variable in ("platform_identity_keys", "platform_applications_key"):
+        message = error([new], new, consent)
+        assert f"{variable} lacks the key that these hosts use: a." in message
+        consent = re.findall(r"pki_replace_keys=([\w,-]+)", message)[0]
+    assert not error([new], new, consent)
+    assert error([new], "x" * 32, consent)

@@ -11,4 +11,5 @@ pki_group_services: "{{ groups | sutazai.platform.certificate_names }}"
 pki_edge_names: []
 pki_subject_alt_names: "{{ __pki_host_names + __pki_service_names + __pki_edge_names }}"
 pki_replace_ca: ""
+pki_replace_keys: ""
 pki_rotate_step: keep

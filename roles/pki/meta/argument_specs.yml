@@ -67,6 +67,12 @@ argument_specs:
           TLS clients.
         type: str
         default: ""
+      pki_replace_keys: &pki_replace_keys
+        description: >-
+          Consent to deploy a value of C(platform_identity_keys) or C(platform_applications_key) that lacks the hosts' key. Pass the codes from the
+          error message. The replacement interrupts requests.
+        type: str
+        default: ""
   check_keys:
     short_description: Check that the controller has the keys that the hosts use
     description: >-
@@ -76,6 +82,7 @@ argument_specs:
       pki_state_directory: *pki_state_directory
       pki_directory: *pki_directory
       pki_replace_ca: *pki_replace_ca
+      pki_replace_keys: *pki_replace_keys
   verify:
     short_description: Check that the host's certificate is signed by the platform's CA and does not expire soon
     description: >-

@@ -15,6 +15,7 @@
     hosts: "{{ dict(__pki_reports | map(attribute='__pki_host') | zip(__pki_reports)) }}"
     ca_directory: "{{ pki_state_directory }}"
     replace_ca: "{{ pki_replace_ca }}"
+    replace_keys: "{{ pki_replace_keys }}"
     installing: "{{ __pki_only_check is undefined }}"
   vars:
     __pki_reports: "{{ ansible_play_batch | map('extract', hostvars) | map(attribute='__pki_deployed.results', default=[]) | flatten }}"
