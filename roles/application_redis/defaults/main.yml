@@ -2,6 +2,7 @@
 application_redis_applications: "{{ query('sutazai.platform.applications', 'stores') }}"
 application_redis_members: "{{ groups['application_redis'] }}"
 application_redis_maxmemory_bytes: 268435456
+application_redis_accept_low_maxmemory: false
 application_redis_down_after_seconds: 5
 application_redis_timeout_seconds: 120
 application_redis_verify_wait_seconds: 30

@@ -23,6 +23,12 @@ argument_specs:
         description: Memory limit for the data of an application that sets no C(maxmemory), in bytes.
         type: int
         default: 268435456
+      application_redis_accept_low_maxmemory:
+        description: >-
+          Whether to continue although an application's data exceeds a lowered C(maxmemory). Redis then deletes keys or rejects writes. Set it with
+          C(-e) for one run.
+        type: bool
+        default: false
       application_redis_down_after_seconds:
         description: How long a master may be unreachable before a replica replaces it, in seconds. The minimum is 5.
         type: int

@@ -16,8 +16,19 @@
       {{ paths }}
   register: __application_redis_found
 
+- name: Compare each application's Redis data with its memory limit
+  sutazai.platform.redis_host_info:
+    data_directory: "{{ __application_redis_lib }}/{{ item }}/server"
+    new_limit:
+      maxmemory: "{{ __application_redis_instance.options.maxmemory }}"
+      configuration: "{{ __application_redis_etc }}/{{ item }}/redis.conf"
+      credentials_file: "{{ __application_redis_etc }}/{{ item }}/admin.env"
+  loop: "{{ __application_redis_names }}"
+  register: __application_redis_memory
+
 - name: Validate the hosts and the Redis settings
   ansible.builtin.assert:
     that: __application_redis_problems | length == 0
     fail_msg: "{{ __application_redis_problems | join(' ') }}"
     quiet: true
+  any_errors_fatal: true # a replica must not get a limit that its master has rejected

@@ -30,6 +30,7 @@ redis_tls_client_certificates: optional
 redis_memory_percent: "{{ 'redis' | sutazai.platform.memory_percent }}"
 redis_maxmemory_bytes: 0
 redis_maxmemory_policy: noeviction
+redis_accept_low_maxmemory: false
 redis_appendonly: true
 redis_appendfsync: everysec
 redis_snapshots:
@@ -67,6 +68,7 @@ redis_backup_schedule: hourly
 redis_backup_random_delay_seconds: 60
 redis_backup_keep: 48
 redis_register_service: "{{ groups['consul_servers'] | default([]) | length > 0 }}"
+redis_client_logins: []
 redis_backup_fetch_directory: ""
 redis_backup_max_age_hours: 3
 redis_restore_from: ""

@@ -200,6 +200,11 @@ argument_specs:
         type: str
         choices: [noeviction, allkeys-lru, allkeys-lfu, allkeys-random, volatile-lru, volatile-lfu, volatile-random, volatile-ttl]
         default: noeviction
+      redis_accept_low_maxmemory:
+        description: >-
+          Whether to continue although the data exceeds a lowered C(maxmemory). Redis then deletes keys or rejects writes. Set it with C(-e) for one run.
+        type: bool
+        default: false
       redis_appendonly:
         description: Whether to log every write to the append-only file (AOF).
         type: bool
@@ -491,6 +496,11 @@ argument_specs:
       - Previous passwords stay valid while their variables are set. Run again without these variables to revoke them.
       - In V(sentinel) mode, the sentinel accepts the same passwords.
     options:
+      redis_client_logins:
+        description: Logins that must stay valid, each as a user name and the SHA-256 digest of a password. Set by C(playbooks/rotate_secrets.yml).
+        type: list
+        elements: list
+        default: []
       redis_mode: *redis_mode
       redis_members: *redis_members
       redis_removed_members: *redis_removed_members

@@ -3,6 +3,11 @@
   sutazai.platform.redis_host_info:
     data_directory: "{{ __redis_data_directory }}"
     sentinel_directory: "{{ __redis_sentinel_directory }}"
+    new_limit:
+      maxmemory: "{{ redis_settings.maxmemory | default(redis_maxmemory_bytes | int or redis_memory_percent | int ~ '%') | string }}"
+      configuration: "{{ __redis_configuration }}"
+      username: "{{ redis_admin_user }}"
+      credentials_file: "{{ __redis_credentials_file }}"
   register: __redis_host
 
 - name: Validate the Redis hosts, users and existing data
@@ -10,6 +15,7 @@
     that: item.that
     fail_msg: "{{ item.otherwise }}"
     quiet: true
+  any_errors_fatal: true # a replica must not get a limit that its master has rejected
   loop:
     - that: "{{ inventory_hostname in redis_members }}"
       otherwise: "{{ inventory_hostname }} is not in redis_members ({{ redis_members | join(', ') }}). Add the host to the group redis."
@@ -48,6 +54,10 @@
       otherwise: >-
         redis_sentinel_password is missing or shorter than 16 characters. Sentinel mode requires this password. Define it with the other Redis
         passwords.
+    - that: "{{ redis_accept_low_maxmemory | bool or not __redis_host.limit_problem }}"
+      otherwise: >-
+        {{ __redis_host.limit_problem }} Set {{ 'maxmemory in redis_settings' if 'maxmemory' in redis_settings else 'redis_maxmemory_bytes' }} to the
+        current limit, or delete data. To lower the limit anyway, run again with -e redis_accept_low_maxmemory=true.
   loop_control:
     label: "{{ inventory_hostname }}"
   vars:
