@@ -31,3 +31,15 @@ options:
     type: int
     default: 15
 """
+
+    LIMITS = r"""
+options:
+  accept_message_loss:
+    description: >-
+      Names of queues that may get a new or lower length, size or time limit while they hold messages. For any other such
+      queue, the module fails before it changes a policy, or warns in check mode.
+    type: list
+    elements: str
+    default: []
+    version_added: "0.2.0"
+"""

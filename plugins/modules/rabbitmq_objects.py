@@ -110,15 +110,7 @@ options:
       priority: {description: Only the matching policy with the highest priority applies., type: int, default: 0}
       definition: {description: "The keys and values that the policy sets. Required unless O(policies[].state=absent).", type: dict}
       state: {description: Whether the policy should exist., type: str, choices: [present, absent], default: present}
-  accept_message_loss:
-    description: >-
-      Names of queues that may get a new or lower length, size or time limit while they hold messages. For any other such
-      queue, the module fails before it changes a policy, or warns in check mode.
-    type: list
-    elements: str
-    default: []
-    version_added: "0.2.0"
-extends_documentation_fragment: [sutazai.platform.rabbitmq]
+extends_documentation_fragment: [sutazai.platform.rabbitmq, sutazai.platform.rabbitmq.limits]
 attributes:
   check_mode: {support: full, description: Reports the planned changes.}
   diff_mode: {support: full, description: Shows the objects before and after. Passwords and hashes aren't shown.}

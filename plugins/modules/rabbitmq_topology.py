@@ -174,15 +174,7 @@ options:
     type: list
     elements: str
     default: []
-  accept_message_loss:
-    description: >-
-      Names of queues that may get a new or lower length, size or time limit while they hold messages. For any other such
-      queue, the module fails before it changes a policy, or warns in check mode.
-    type: list
-    elements: str
-    default: []
-    version_added: "0.2.0"
-extends_documentation_fragment: [sutazai.platform.rabbitmq]
+extends_documentation_fragment: [sutazai.platform.rabbitmq, sutazai.platform.rabbitmq.limits]
 attributes:
   check_mode: {support: full, description: Reports the planned changes.}
   diff_mode: {support: full, description: Lists the declared and removed objects.}
