@@ -49,8 +49,8 @@ class ActionModule(ActionBase):
             return {"failed": True, "msg": "\n- ".join([heading, *comparison.problems])}
         for file in (IDENTITY, APPLICATIONS):
             keys = self.inventory_keys(file, comparison, variables)
-            if error := comparison.replaced(file, keys, options["replace_keys"]):
-                return {"failed": True, "msg": error}
+            if problem := comparison.replaced(file, keys, options["replace_keys"]):
+                return {"failed": True, "msg": problem}
         for name, reason in comparison.unread.items():
             Display().warning(f"The keys of {name} were not compared: {reason}")
         # Other roles that are applied alone, in a later run, cannot check the hosts before they need a key.
