@@ -19,12 +19,16 @@ from ansible_collections.sutazai.platform.plugins.module_utils.preflight.clock i
     narrowed,
     offset,
 )
-from ansible_collections.sutazai.platform.plugins.plugin_utils.role_artifacts import artifacts_of
+from ansible_collections.sutazai.platform.plugins.plugin_utils.role_artifacts import apt_needs, artifacts_of
 
 ATTEMPTS = 4
 DOWNLOAD_REMEDY = (
     "Check the URL, and the host's DNS, firewall and trusted CAs. If the host has no internet access, set "
     "platform_download_proxy, platform_artifact_directory, platform_artifact_mirror or platform_artifact_bundle."
+)
+APT_REMEDY = (
+    "Check the sources in /etc/apt, and the host's DNS and firewall. If the host has no internet access, set "
+    "platform_package_proxy or platform_artifact_bundle."
 )
 MIRROR_REMEDY = (
     "Check that platform_artifact_mirror serves these files to the host, or copy them to platform_artifact_directory."
@@ -55,6 +59,8 @@ class ActionModule(ActionBase):
         for role in self._task.args["roles"]:
             try:
                 artifacts = list(artifacts_of(role, variables, self._loader))
+                if role == "base" and not state["apt_configured"]:
+                    problems += self.apt_problems(variables, task_vars)
             except AnsibleError as error:  # a setting may use facts or results that exist only later in the run
                 self._display.warning(f"Preflight cannot check the downloads of the role {role}: {error}")
                 continue
@@ -66,6 +72,14 @@ class ActionModule(ActionBase):
                     what = f"{options['name']} {options['version']} cannot be installed on {task_vars['inventory_hostname']}."
                     problems.append({"role": role, "what": what, "remedy": str(error)})
         return problems + (self.unreachable(needed, task_vars) if needed else [])
+
+    def apt_problems(self, variables: dict[str, Any], task_vars: dict[str, Any]) -> list[dict[str, str]]:
+        needs = apt_needs(self._task.args["roles"], variables, self._loader)
+        result = self._execute_module(module_args={"apt": needs}, task_vars=task_vars) if needs else {}
+        if result.get("failed"):
+            raise AnsibleError(result.get("msg", ""))
+        what = f"{task_vars['inventory_hostname']} cannot use any of its apt sources: {result.get('apt_error')}"
+        return [{"role": "base", "what": what, "remedy": APT_REMEDY}] if result.get("apt_error") else []
 
     def unreachable(self, needed: list[dict[str, Any]], task_vars: dict[str, Any]) -> list[dict[str, str]]:
         """One problem for all files of a role that fail in the same way."""

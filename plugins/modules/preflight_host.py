@@ -47,6 +47,13 @@ options:
       proxy: {description: URL of the HTTP proxy., type: str, default: ""}
       no_proxy: {description: Host names and domains that bypass the proxy., type: list, elements: str, default: []}
       timeout_seconds: {description: Timeout for the server's response., type: int, default: 60}
+  apt:
+    description: Tests the apt sources instead of collecting the state. Set by the action plugin for a new host.
+    type: dict
+    version_added: "0.2.0"
+    suboptions:
+      packages: {description: The sources are tested only if one of these packages is missing., type: list, elements: str, required: true}
+      settings: {description: Additional apt configuration., type: str, required: true}
   disk_path:
     description: Path at which to measure the free disk space.
     type: path
@@ -82,7 +89,7 @@ EXAMPLES = r"""
 RETURN = r"""
 state:
   description: The state of the host.
-  returned: unless O(downloads) is set
+  returned: unless O(downloads) or O(apt) is set
   type: dict
   contains:
     release: {description: Distribution and release., type: dict}
@@ -95,6 +102,7 @@ state:
     file_systems: {description: "The keys C(device) and C(size_mb) for each of O(directories).", type: dict}
     installed: {description: Which of the roles C(ollama) and C(registry) are already installed., type: list, elements: str}
     artifacts: {description: "Checksums of the installed artifacts, by name and version.", type: dict}
+    apt_configured: {description: Whether the role C(base) has configured apt., type: bool}
     download_problems: {description: "The keys C(role), C(what) and C(remedy) for each unavailable artifact.", type: list, elements: dict}
     listeners: {description: "The command line of the listening process, for each of O(ports) that is in use.", type: dict}
     packages: {description: Versions of installed packages., type: dict}
@@ -104,6 +112,10 @@ state:
     rabbitmq: {description: "RabbitMQ nodes with data on this host, and their cluster members.", type: dict}
     redis: {description: "Redis mode, data size and the cluster nodes in the existing data.", type: dict}
     postgresql: {description: Database clusters and Patroni's scope., type: dict}
+apt_error:
+  description: The error if no apt source responds, or an empty string.
+  returned: when O(apt) is set
+  type: str
 download_errors:
   description: The error of each of O(downloads), or an empty string.
   returned: when O(downloads) is set
@@ -121,7 +133,7 @@ clock:
 import os
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.sutazai.platform.plugins.module_utils.preflight import host_state, reachability
+from ansible_collections.sutazai.platform.plugins.module_utils.preflight import apt_sources, host_state, reachability
 
 
 def main() -> None:
@@ -141,6 +153,13 @@ def main() -> None:
                     "timeout_seconds": {"type": "int", "default": 60},
                 },
             },
+            "apt": {
+                "type": "dict",
+                "options": {
+                    "packages": {"type": "list", "elements": "str", "required": True},
+                    "settings": {"type": "str", "required": True, "no_log": True},
+                },
+            },
             "disk_path": {"type": "path", "default": "/var/lib"},
             "virtual_address": {"type": "str"},
             "certificates": {"type": "dict", "default": {}},
@@ -153,7 +172,10 @@ def main() -> None:
     )
     if module.params["downloads"]:
         module.exit_json(changed=False, download_errors=reachability.errors(module.params["downloads"]))
+    if module.params["apt"]:
+        module.exit_json(changed=False, apt_error=apt_sources.error(**module.params["apt"]))
     state = {
+        "apt_configured": apt_sources.SETTINGS.exists(),
         "release": host_state.release(),
         "memory_mb": host_state.memory_mb(),
         "architecture": os.uname().machine,

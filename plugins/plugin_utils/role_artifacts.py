@@ -1,4 +1,4 @@
-"""The artifacts that a role would install on a host, read from the role's own tasks."""
+"""The artifacts and packages that a role would install on a host, read from the role's own tasks."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible.parsing.dataloader import DataLoader
-from ansible.template import Templar
+from ansible.template import Templar, trust_as_template
 from ansible_collections.sutazai.platform.plugins.module_utils.bundle import contents
 
 ROLES = Path(__file__).resolve().parents[2] / "roles"
@@ -44,3 +44,18 @@ def artifacts_of(role: str, variables: Mapping[str, Any], loader: DataLoader) ->
                 options = {name: str(templar.template(scope[f"artifact_{name}"]) or "") for name in TEXT_OPTIONS}
                 no_proxy = templar.template(scope["artifact_no_proxy"])
                 yield {**options, "no_proxy": no_proxy.split(",") if isinstance(no_proxy, str) else list(no_proxy)}
+
+
+def apt_needs(roles: list[str], variables: Mapping[str, Any], loader: DataLoader) -> dict[str, Any] | None:
+    """The packages that the roles install in any case, and the apt settings of the role `base`. None with an offline bundle."""
+    defaults = loader.load_from_file(str(ROLES / "base/defaults/main.yml"), trusted_as_template=True)
+    templar = Templar(loader, variables={**defaults, **variables, "ansible_managed": ""})
+    if templar.resolve_variable_expression("base_package_bundle"):
+        return None
+    packages = list(templar.resolve_variable_expression("base_packages"))
+    for path in filter(Path.exists, (ROLES / role / "tasks/install.yml" for role in roles)):
+        for task in contents.wants(loader.load_from_file(str(path), trusted_as_template=True))[0]:
+            if task["kind"] == "packages" and not task["when"] and isinstance(task["names"], list):
+                packages += [name for name in task["names"] if "{" not in name]
+    template = trust_as_template((ROLES / "base/templates/apt.conf.j2").read_text(encoding="utf-8"))
+    return {"packages": packages, "settings": templar.template(template, escape_backslashes=False)}

@@ -38,7 +38,7 @@ def test_each_host_requests_only_the_files_that_it_will_download(tmp_path):
         shared = {
             "ansible_connection": "local",
             "ansible_python_interpreter": sys.executable,
-            "checked": ["base", "consul"],
+            "checked": ["pki", "consul"],
             "consul_version": "1.22.7",
             "consul_artifact_file": "consul.zip",
             "consul_artifact_url": f"{url}/{{{{ inventory_hostname }}}}",
@@ -148,3 +148,35 @@ def test_a_failed_connection_is_retried_for_one_file_of_the_server(monkeypatch):
         found = reachability.errors([options(url=f"https{proxy[4:]}/{name}", proxy=proxy) for name in "ab"])
     assert found == ["Tunnel connection failed: 404 Not Found"] * 2
     assert len(requests) == 3
+
+
+def test_a_new_host_that_lacks_a_package_needs_one_apt_source(tmp_path):
+    tasks = [
+        {"sutazai.platform.preflight_host": {"roles": ["base"]}, "register": "found"},
+        {"ansible.builtin.debug": {"var": "found.state.download_problems"}},
+    ]
+    play = {"hosts": "all", "gather_facts": False, "environment": {"APT_CONFIG": f"{tmp_path}/own"}, "tasks": tasks}
+    (tmp_path / "play.yml").write_text(json.dumps([play]))
+    hook = f'APT::Update::Pre-Invoke {{"touch {tmp_path}/hook";}};'
+    (tmp_path / "own").write_text(f'Dir::Etc "{tmp_path}"; Acquire::http::Proxy "DIRECT"; {hook}')
+    release, requests = f"Suite: a\nSHA256:\n {SHA256} 1 main/binary-amd64/Packages\n".encode(), []
+    with serving({}, []) as url, serving({f"{url}/dists/a/Release": release}, requests) as proxy:
+        (tmp_path / "sources.list").write_text(f"deb [trusted=yes] {url} a main\ndeb {url} b main\n")
+        shared = {
+            "ansible_connection": "local",
+            "ansible_python_interpreter": sys.executable,
+            "base_packages": ["absent"],
+        }
+        hosts = {
+            "isolated": {},
+            "proxied": {"platform_package_proxy": proxy},
+            "bundled": {"platform_artifact_bundle": "bundle.tar"},
+            "complete": {"base_packages": ["apt"]},
+        }
+        (tmp_path / "hosts.json").write_text(json.dumps({"all": {"vars": shared, "hosts": hosts}}))
+        done = run_ansible("ansible-playbook", "-i", f"{tmp_path}/hosts.json", f"{tmp_path}/play.yml", "--check", "-v")
+    output = done.stdout + done.stderr
+    assert "isolated cannot use any of its apt sources" in output and "Preflight cannot check" not in output, output
+    assert output.count('"found.state.download_problems": []') == 3, output
+    assert requests and not [path for path in requests if "Release" not in path]
+    assert not (tmp_path / "hook").exists()
