@@ -440,7 +440,7 @@ components:
     connect: ai-agent.service.consul
     operations:
       <<: *stateless
-      rotation: {tasks: Rolling updates deliver the CA bundle. After a rotation of one store's passwords run agents.yml}
+      rotation: {tasks: Rolling updates deliver the CA bundle and the stores' passwords}
     roles:
       agent:
         loads_ca: tasks
@@ -674,7 +674,7 @@ components:
     speaks: each
     operations:
       <<: *stateless
-      rotation: {tasks: RabbitMQ's password. After a rotation of other passwords run workers.yml}
+      rotation: {tasks: The stores' passwords. A new Redis password restarts the workers}
     roles:
       celery: {loads_ca: itself, memory_mb: 256, cpus: 0.1, units: ["celery-worker@*"], drain_steps: {drain: 30}}
 

@@ -14,8 +14,8 @@
     rotate_secrets_before: "{{ now().timestamp() | int }}"
     __rotate_secrets_components: [consul_tokens, gossip_key, certificates, ca, rabbitmq, redis, postgresql]
     # A host that is left out of these rotations would lose its connections to the others.
-    __rotate_secrets_groups: {all: [all], ca: [all], gossip_key: [all], redis: [redis], postgresql: [postgresql],
-                              rabbitmq: [rabbitmq, agents, flower, swarm_managers]}
+    __rotate_secrets_groups: {all: [all], ca: [all], gossip_key: [all], redis: [redis, agents, swarm_managers],
+                              postgresql: [postgresql, agents, swarm_managers], rabbitmq: [rabbitmq, agents, flower, swarm_managers]}
     __rotate_secrets_left_out: >-
       {{ __rotate_secrets_groups[rotate_secrets_component] | default([]) | select('in', groups) | map('extract', groups) | flatten
          | difference(ansible_play_hosts_all) | sort }}
@@ -47,12 +47,13 @@
       ansible.builtin.set_fact:
         __rotate_what: >-
           {{ __rotate_secrets_components | difference(['certificates']) if rotate_secrets_component == 'all' else [rotate_secrets_component] }}
+        __rotate_stores: "{{ ['rabbitmq', 'redis', 'postgresql'] | select('match', '' if rotate_secrets_component == 'all' else rotate_secrets_component) }}"
         __rotate_secrets_before: "{{ rotate_secrets_before | int }}"
       run_once: true # noqa: run-once[task] all hosts get the same moment
     - name: Group the hosts by the secrets to rotate
       ansible.builtin.group_by:
         key: "rotate_secrets_{{ item }}"
-      loop: "{{ __rotate_what }}"
+      loop: "{{ __rotate_what + (['passwords'] if __rotate_stores else []) }}"
       changed_when: false # a group in memory
     - name: Print how to resume an interrupted rotation
       ansible.builtin.debug:
@@ -69,16 +70,8 @@
   ansible.builtin.import_playbook: preflight.yml
   vars: {__preflight_hosts: []}
 
-- name: Check the agents before a CA rotation
-  hosts: swarm_managers:&rotate_secrets_ca
-  become: true
-  gather_facts: false
-  any_errors_fatal: true
-  tasks:
-    - name: Compare the agent service with the inventory
-      ansible.builtin.include_role: {name: sutazai.platform.agent, tasks_from: rotate_check}
-      vars:
-        agent_rotate_passwords: "{{ 'redis' in __rotate_what }}"
+- name: Check the agents and the workers
+  ansible.builtin.import_playbook: parts/rotate/check_clients.yml
 
 - name: Rotate the Consul tokens
   ansible.builtin.import_playbook: parts/rotate/consul_tokens.yml
@@ -92,11 +85,20 @@
 - name: Rotate the Redis passwords
   ansible.builtin.import_playbook: parts/rotate/redis.yml
 
+# Redis now accepts both passwords. A PostgreSQL or RabbitMQ user has only one password, so its clients try both.
+- name: Give the agents and the workers the new passwords
+  ansible.builtin.import_playbook: parts/rotate/clients.yml
+  vars: {__rotate_keep_previous: true}
+
 - name: Rotate the PostgreSQL passwords
   ansible.builtin.import_playbook: parts/rotate/postgresql.yml
 
 - name: Rotate the RabbitMQ passwords
   ansible.builtin.import_playbook: parts/rotate/rabbitmq.yml
+
+- name: Remove the old passwords from the agents and the workers
+  ansible.builtin.import_playbook: parts/rotate/clients.yml
+  vars: {__rotate_keep_previous: false}
 
 # After the passwords, because its health checks and the new agents log in with the inventory's values.
 - name: Rotate the CA

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import itertools
+import os
+import sys
 import time
 
 import pytest
@@ -33,7 +35,7 @@ ENTRIES = {
     "patroni": ["rotate", "rotate_reload", "rotate_token"],
     "pgbouncer": ["rotate", "rotate_reload", "register"],
     "pki": ["rotate_authority", "rotate_trust", "rotate"],
-    "celery": ["rotate_accept", "rotate"],
+    "celery": ["rotate_check", "rotate_accept", "rotate", "rotate_redis", "rotate_postgresql"],
     "flower": ["rotate_accept", "rotate", "register"],
     "autoscaler": ["rotate", "rotate_token"],
     "registrar": ["rotate_token"],
@@ -136,18 +138,22 @@ def test_nothing_happens_without_saying_what(platform):
 def test_every_redis_node_accepts_before_the_first_one_signs_in(platform):
     done = platform.run(rotate_secrets_component="redis")
     assert done.returncode == 0, done.stdout + done.stderr
-    assert platform.noted() == [
+    assert platform.noted()[3:] == [
         "redis rotate_accept redis-1",
         "redis rotate_accept redis-2",
         "redis rotate redis-1",
         "redis rotate redis-2",
+        "celery rotate_redis agent-1",
+        "celery rotate_redis agent-2",
+        "agent rotate manager-1",
     ]
 
 
 def test_the_brokers_clients_know_new_passwords_before_it_does_and_former_ones_until_it_does(platform):
     done = platform.run(rotate_secrets_component="rabbitmq")
     assert done.returncode == 0, done.stdout + done.stderr
-    noted = platform.noted()
+    first, *noted, last = platform.noted()[3:]
+    assert first == last == "agent rotate manager-1"
     assert sorted(noted[:3]) == [
         "celery rotate_accept agent-1",
         "celery rotate_accept agent-2",
@@ -171,7 +177,9 @@ def test_the_broker_keeps_its_passwords_while_one_of_its_clients_cannot_be_told(
 def test_postgresqls_leader_is_the_last_to_reload(platform):
     done = platform.run(rotate_secrets_component="postgresql")
     assert done.returncode == 0, done.stdout + done.stderr
-    noted = platform.noted()
+    clients = ["agent rotate manager-1", "celery rotate_postgresql agent-1", "celery rotate_postgresql agent-2"]
+    assert sorted(platform.noted()[3:6]) == sorted(platform.noted()[-3:]) == clients
+    noted = platform.noted()[6:-3]
     assert noted[4:] == [
         f"{role} rotate_reload {host}" for host in ("pg-2", "pg-1") for role in ("patroni", "pgbouncer")
     ]
@@ -300,10 +308,10 @@ with open(os.environ["STATE"]) as file:
 
 
 @pytest.mark.parametrize(
-    ("difference", "passwords", "updated"),
-    [("Configs.ConfigName", False, True), ("Secrets.SecretName", False, False), ("Env", True, False)],
+    ("difference", "stores", "updated"),
+    [("Configs.ConfigName", [], True), ("Secrets.SecretName", [], False), ("Env", ["redis"], False)],
 )
-def test_the_role_agent_deploys_only_what_is_rotated(tmp_path, difference, passwords, updated):
+def test_the_role_agent_deploys_only_what_is_rotated(tmp_path, difference, stores, updated):
     modules = dict.fromkeys(("swarm_service", "swarm_service_info"), SWARM)
     groups = {group: ["node"] for group in ("swarm_managers", "rabbitmq", "redis")}
     platform = Platform(tmp_path, "own", groups, modules, ["roles/agent"], platform_address="127.0.0.1")
@@ -311,6 +319,75 @@ def test_the_role_agent_deploys_only_what_is_rotated(tmp_path, difference, passw
     entries = [{"name": "sutazai.platform.agent", "tasks_from": entry} for entry in ("rotate_check", "rotate")]
     platform.write("playbooks/own.yml", [{"hosts": "all", "tasks": [{"include_role": each}]} for each in entries])
     path = f"TaskTemplate.ContainerSpec.{difference}"
-    done = platform.run([path], agent_rotate_passwords=passwords, agent_image="newer:1")
+    done = platform.run([path], agent_rotate_stores=stores, agent_rotate_keep_previous=False, agent_image="newer:1")
     assert done.returncode == 0 if updated else f"{path}." in done.stdout, done.stdout + done.stderr
     assert platform.noted() == (["running /etc/sutazai/pki/ca.crt"] if updated else [])
+
+
+@pytest.fixture
+def clients(tmp_path, monkeypatch):
+    """The real roles of the agents and the workers. Both use the password `old`, and the inventory has `new` for every store."""
+    swarm = SWARM.replace(
+        'given["image"], given["configs"][0]["path"]',
+        '*(each["content"].replace("\\n", "+") for each in given["secrets"])',
+    )
+    service = SERVICE.replace('"name":', '"on_stale": {}, "reload_paths": {"type": "list"}, "name":')
+    stores = ("rabbitmq", "redis", "history")
+    made = Platform(
+        tmp_path,
+        "rotate_secrets",
+        {group: ["node"] for group in ("swarm_managers", "agents", "rabbitmq", "redis", "postgresql")},
+        {"swarm_service": swarm, "swarm_service_info": swarm, "clustered_service": service},
+        ["roles/agent", "roles/celery", "roles/redis", "plugins/modules"],
+        **{f"{role}_{store}_password": "new" for role in ("agent", "celery") for store in stores},
+        **{f"redis_{user}_password": "new" for user in ("admin", "replication", "application")},
+        platform_address="127.0.0.1",
+        agent_redis_user="agent",
+        celery_inference_backend="echo",
+        __patroni_cluster={"leader": "node"},
+    )
+    (made.collection / "runtime").symlink_to(ROOT / "runtime")
+    for name in ("preflight", "smoke_test"):
+        made.write(f"playbooks/{name}.yml", [{"hosts": "all", "tasks": []}])
+    for name in (
+        "celery verify",
+        "redis verify",
+        "redis rotate",
+        "patroni rotate_reload",
+        "pgbouncer rotate",
+        "pgbouncer rotate_reload",
+    ):
+        made.write(f"roles/{name.replace(' ', '/tasks/')}.yml", [])
+    workers = f"workers {{{{ lookup('file', '{tmp_path}/history.password').split() | join('+') }}}}"
+    made.write("roles/patroni/tasks/rotate.yml", [made.note(workers)])
+    for store in stores:
+        (tmp_path / f"{store}.password").write_text("old\n")
+    (tmp_path / "settings.env").write_text("SUTAZAI_HISTORY_USERNAME=history\n")
+    program = f'{sys.executable} -IS -c "${{6//\\/run\\/secrets/{tmp_path}}}"'
+    (tmp_path / "docker").write_text(f'#!/bin/bash\nif [ "$1" = ps ]; then echo a b; else {program}; fi\n')
+    (tmp_path / "docker").chmod(0o755)
+    monkeypatch.setenv("DOCKER_HOST", f"unix://{tmp_path}/none")
+    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
+    return made
+
+
+def rotate(clients, store, **variables):
+    files = {"__celery_configuration": str(clients.directory), "__celery_user": "root", "__redis_user_files": []}
+    return clients.run(["TaskTemplate.ContainerSpec.Secrets"], rotate_secrets_component=store, **files, **variables)
+
+
+def test_clients_have_both_passwords_while_the_store_changes_and_keep_those_of_other_stores(clients):
+    assert "names another user" in rotate(clients, "postgresql", celery_history_user="other").stdout
+    done = rotate(clients, "postgresql")
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert clients.noted() == ["old old old+new", "workers old+new", "old old new"]
+    assert [(clients.directory / f"{name}.password").read_text() for name in ("history", "redis")] == ["new\n", "old\n"]
+
+
+def test_redis_keeps_a_password_until_its_clients_have_the_new_one(clients):
+    assert "these Redis users: agent, application." in " ".join(rotate(clients, "redis").stdout.split())
+    assert clients.noted() == []
+    done = rotate(clients, "redis", redis_previous_application_password="old", redis_previous_agent_password="old")
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert clients.noted() == ["old new old"]
+    assert (clients.directory / "redis.password").read_text() == "new\n"

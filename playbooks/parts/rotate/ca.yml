@@ -1,7 +1,7 @@
 ---
 # Brings the hosts from one certificate authority to a new one, one host at a time: every host trusts both before the
 # first one has a certificate from the new one, and until all have. Imported by rotate_secrets.yml.
-- name: Give the agents the passwords that this run has rotated
+- name: Finish an interrupted update of the agents
   ansible.builtin.import_playbook: agents.yml
 
 - name: Check the platform before the CA changes

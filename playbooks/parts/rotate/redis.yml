@@ -11,6 +11,10 @@
       ansible.builtin.include_role:
         name: sutazai.platform.redis
         tasks_from: rotate_accept
+      vars:
+        redis_client_logins: >-
+          {{ (hostvars.values() | map(attribute='__agent_redis_logins', default=[]) | list
+              + hostvars.values() | map(attribute='__celery_redis_logins', default=[]) | list) | flatten(levels=1) }}
 
 - name: Switch to the new Redis passwords, one node at a time
   hosts: redis:&rotate_secrets_redis
@@ -34,3 +38,14 @@
         name: sutazai.platform.redis
         tasks_from: verify
       when: not ansible_check_mode # the nodes don't know the new password then
+
+- name: Switch the workers to the new Redis password, one host at a time
+  hosts: agents:&rotate_secrets_redis
+  become: true
+  gather_facts: false
+  serial: 1
+  tasks:
+    - name: Restart the workers whose Redis password has changed
+      ansible.builtin.include_role:
+        name: sutazai.platform.celery
+        tasks_from: rotate_redis

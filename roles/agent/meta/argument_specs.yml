@@ -451,11 +451,19 @@ argument_specs:
     short_description: Check that a rotation would deploy no unrelated change to the agents
     options:
       <<: *options
-      agent_rotate_passwords:
-        description: Whether the rotation also changes the agents' passwords. Set by C(playbooks/rotate_secrets.yml).
-        type: bool
+      agent_rotate_stores: &agent_rotate_stores
+        description: The stores whose passwords are rotated. The agents keep their other passwords. Set by C(playbooks/rotate_secrets.yml).
+        type: list
+        elements: str
+        choices: [rabbitmq, redis, postgresql]
         required: true
   rotate:
     short_description: Give the agents the current CA bundle and passwords in a rolling update
     description: Keeps the running image. Run C(rotate_check) first, in the same playbook.
-    options: *options
+    options:
+      <<: *options
+      agent_rotate_stores: *agent_rotate_stores
+      agent_rotate_keep_previous:
+        description: Whether the agents also keep the old passwords of RabbitMQ and PostgreSQL, because those stores have not changed yet.
+        type: bool
+        required: true

@@ -191,12 +191,15 @@ __agent_secrets: >-
   {{ (__agent_queue_secrets if __agent_queue else []) + (__agent_history_secrets if __agent_history else [])
      + (__agent_tracing_secrets if agent_tracing_urls and agent_tracing_password else []) + (__agent_identity_secrets if __agent_signed else []) }}
 __agent_history_secrets:
-  - {name: history, content: "{{ agent_history_password }}", target: history.password, uid: "{{ __agent_user_id }}", mode: "0400"}
+  - {name: history, content: "{{ __agent_rotation_passwords.history | default(agent_history_password) }}",
+     target: history.password, uid: "{{ __agent_user_id }}", mode: "0400"}
 __agent_tracing_secrets:
   - {name: tracing, content: "{{ agent_tracing_password }}", target: tracing.password, uid: "{{ __agent_user_id }}", mode: "0400"}
 __agent_queue_secrets:
-  - {name: rabbitmq, content: "{{ agent_rabbitmq_password }}", target: rabbitmq.password, uid: "{{ __agent_user_id }}", mode: "0400"}
-  - {name: redis, content: "{{ agent_redis_password }}", target: redis.password, uid: "{{ __agent_user_id }}", mode: "0400"}
+  - {name: rabbitmq, content: "{{ __agent_rotation_passwords.rabbitmq | default(agent_rabbitmq_password) }}",
+     target: rabbitmq.password, uid: "{{ __agent_user_id }}", mode: "0400"}
+  - {name: redis, content: "{{ __agent_rotation_passwords.redis | default(agent_redis_password) }}",
+     target: redis.password, uid: "{{ __agent_user_id }}", mode: "0400"}
 __agent_configs:
   - {name: ca, path: "{{ agent_tls_ca_file }}", target: /etc/sutazai/pki/ca.crt}
 

@@ -377,6 +377,22 @@ argument_specs:
       Moves agent memory from Chroma to PostgreSQL. Run on one host, after all workers run with O(celery_memory_store=chroma_to_postgresql). Each
       agent is copied, verified and switched, and then its collection is deleted. If the run is interrupted, run it again.
     options: *options
+  rotate_check:
+    short_description: Read the logins that this host's workers use, and check that the inventory names the same users
+    options: *options
+  rotate_redis:
+    short_description: Restart this host's workers with the new Redis password
+    description: Run on one host at a time, after C(rotate_check), while Redis accepts the old and the new password.
+    options: *options
+  rotate_postgresql:
+    short_description: Give this host's workers the new PostgreSQL passwords
+    description: Run after C(rotate_check). No restart is needed.
+    options:
+      <<: *options
+      celery_rotate_keep_previous:
+        description: Whether the workers also keep the old passwords, because PostgreSQL has not changed yet.
+        type: bool
+        required: true
   rotate_accept:
     short_description: Configure the workers with both the new and the old RabbitMQ password
     description: >-

@@ -1,5 +1,23 @@
 ---
 # For one host at a time. Every node has to accept the new passwords before one may sign in with them at another: rotate.yml.
+- name: Fail if Redis would reject a password that the agents or the workers still use
+  ansible.builtin.assert:
+    that: __redis_locked_out | length == 0
+    fail_msg: >-
+      Agents or workers still use an old password of these Redis users: {{ __redis_locked_out | unique | join(', ') }}. Set that password as
+      redis_previous_application_password, redis_previous_agent_password or the user's previous_password, and run again. Redis was not changed.
+    quiet: true
+  vars:
+    __redis_locked_out: >-
+      {%- set names = [] -%}
+      {%- for name, digest in redis_client_logins -%}
+      {%- for user in redis_users + __redis_agent_users
+            if user.name == name and digest not in [user.password, user.previous_password | default('')] | map('hash', 'sha256') -%}
+      {%- set _ = names.append(name) -%}
+      {%- endfor -%}
+      {%- endfor -%}
+      {{ names }}
+
 - name: Log in with the previous admin password and check the health of Redis
   ansible.builtin.include_tasks: verify.yml
   vars:

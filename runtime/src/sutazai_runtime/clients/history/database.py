@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import logging
 from collections.abc import Sequence
+from pathlib import Path
 from typing import Any, LiteralString
 
 import psycopg
 from psycopg import errors
 from psycopg.conninfo import make_conninfo
 
-from sutazai_runtime.core.settings import CannotStart, HistorySettings, host_and_port, read_secret
+from sutazai_runtime.core.settings import CannotStart, HistorySettings, host_and_port, read_secrets
 
 CONNECT_SECONDS = 3
 # A host without power says nothing: its connection is given up after 8 s.
@@ -20,6 +21,19 @@ SILENCE = {"keepalives_idle": 4, "keepalives_interval": 2, "keepalives_count": 2
 OVERFLOW: LiteralString = "agent_data_overflow"
 
 log = logging.getLogger(__name__)
+
+
+def log_in(parameters: dict[str, Any], password_file: Path | None, setting: str) -> psycopg.Connection[Any]:
+    """Tries each line of the file, which has the old and the new password during a rotation."""
+    passwords = read_secrets(password_file, setting) if password_file else []
+    while True:
+        login = make_conninfo(**parameters, password=passwords.pop(0) if passwords else None)
+        try:
+            # No prepared statements: older PgBouncers lack them, and a generic plan cannot use a partial index.
+            return psycopg.connect(login, autocommit=True, prepare_threshold=None)
+        except psycopg.OperationalError as error:  # libpq reports no SQLSTATE for a failed login
+            if not passwords or isinstance(error, errors.ConnectionTimeout):
+                raise
 
 
 # Of PostgreSQL's errors: wrong data, broken constraints, limits of the program, and its own faults.
@@ -123,10 +137,7 @@ class Database:
             "application_name": "sutazai-history",
             **SILENCE,
         }
-        if settings.password_file:
-            parameters["password"] = read_secret(settings.password_file, "SUTAZAI_HISTORY_PASSWORD_FILE")
-        # PgBouncer gives each transaction another server, which doesn't know what was prepared on the one before.
-        return psycopg.connect(make_conninfo(**parameters), autocommit=True, prepare_threshold=None)
+        return log_in(parameters, settings.password_file, "SUTAZAI_HISTORY_PASSWORD_FILE")
 
     @staticmethod
     def _follows(connection: psycopg.Connection[Any]) -> bool:

@@ -9,11 +9,10 @@ from typing import Any, LiteralString, TypeVar
 
 import psycopg
 from psycopg import errors, sql
-from psycopg.conninfo import make_conninfo
 
-from sutazai_runtime.clients.history.database import CONNECT_SECONDS, SILENCE, is_hopeless
+from sutazai_runtime.clients.history.database import CONNECT_SECONDS, SILENCE, is_hopeless, log_in
 from sutazai_runtime.core.errors import Refused, Unavailable
-from sutazai_runtime.core.settings import CannotStart, MemorySettings, host_and_port, read_secret
+from sutazai_runtime.core.settings import CannotStart, MemorySettings, host_and_port
 
 Connection = psycopg.Connection[Any]
 T = TypeVar("T")
@@ -81,10 +80,7 @@ class Database:
             "application_name": "sutazai-memory",
             **SILENCE,
         }
-        if settings.password_file:
-            parameters["password"] = read_secret(settings.password_file, "SUTAZAI_MEMORY_PASSWORD_FILE")
-        # No prepared statements: older PgBouncers lack them, and a generic plan cannot use a partial index.
-        connection = psycopg.connect(make_conninfo(**parameters), autocommit=True, prepare_threshold=None)
+        connection = log_in(parameters, settings.password_file, "SUTAZAI_MEMORY_PASSWORD_FILE")
         try:
             # Not target_session_attrs, which trusts the parameters that PgBouncer has cached from an earlier connection.
             _check_server(connection.execute(STATE), needs_standby=False)

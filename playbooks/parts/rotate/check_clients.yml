@@ -1,0 +1,16 @@
+---
+# Reads the logins that the later steps of rotate_secrets.yml must keep valid. Changes nothing.
+- name: Check the agents and the workers
+  hosts: swarm_managers:agents
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Compare the agent service with the inventory
+      ansible.builtin.include_role: {name: sutazai.platform.agent, tasks_from: rotate_check}
+      vars:
+        agent_rotate_stores: "{{ __rotate_stores }}"
+      when: "'swarm_managers' in group_names and (__rotate_stores | length > 0 or 'ca' in __rotate_what)"
+    - name: Read the workers' logins
+      ansible.builtin.include_role: {name: sutazai.platform.celery, tasks_from: rotate_check}
+      when: "'agents' in group_names and __rotate_stores | length > 0"
