@@ -96,6 +96,17 @@ def without(paths):
             path.with_name(f"lost-{path.name}").rename(path)
 
 
+@contextmanager
+def damaged_backup(repository):
+    (bundle,) = repository.glob(f"backup/{STANZA}/*F/bundle/1")
+    content = bundle.read_bytes()
+    bundle.write_bytes(content[:200] + bytes(16) + content[216:])
+    try:
+        yield
+    finally:
+        bundle.write_bytes(content)
+
+
 @pytest.fixture(scope="module")
 def db(tmp_path_factory):
     programs = tmp_path_factory.mktemp("systemd")
@@ -148,8 +159,14 @@ def test_consent_does_not_allow_a_restore_that_would_fail(db):
     assert f"{db.segments[0]} cannot be read" in refused["msg"]
 
 
+def test_a_backup_that_cannot_be_verified_needs_consent(db):
+    options = {"stanza": "other", "set": "20261124-220000F", "config": str(db.repositories[0].configuration)}
+    assert "could not be verified" in run_module("pgbackrest_verify", options)["msg"]
+    assert run_module("pgbackrest_verify", {**options, "accept_unverified": True})["verified"] is False
+
+
 @pytest.mark.parametrize("playbook", ["restore", "restore_from_bucket"])
-def test_the_playbooks_stop_nothing_if_the_archive_has_a_gap(db, tmp_path, playbook):
+def test_the_playbooks_stop_nothing_if_the_archive_has_a_gap_or_the_backup_is_damaged(db, tmp_path, playbook):
     repository = db.repositories[0]
     groups = {"postgresql": [MEMBER], "backup": [repository.name]}
     platform = Platform(tmp_path, playbook, groups, {}, ("roles/pgbackrest", "plugins/modules"))
@@ -181,6 +198,10 @@ def test_the_playbooks_stop_nothing_if_the_archive_has_a_gap(db, tmp_path, playb
     with without(db.files(db.segments[1]) if playbook == "restore" else []):
         done = platform.run(**options)
         assert f"{db.segments[1]} is missing" in done.stdout, done.stdout + done.stderr
+        assert done.returncode and platform.noted() == []
+        with damaged_backup(repository.directory / "repository" if playbook == "restore" else staged):
+            done = platform.run(**options, restore_accept_data_loss="true")
+        assert "has damaged or missing files" in done.stdout, done.stdout + done.stderr
         assert done.returncode and platform.noted() == []
         if playbook == "restore":
             platform.run(None, "--check", **options, restore_accept_data_loss="true")

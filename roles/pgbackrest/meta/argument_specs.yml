@@ -16,7 +16,7 @@ argument_specs:
       - If the WAL archive has a gap after the newest backup, a new backup starts automatically.
       - All hosts need the same pgBackRest version, and therefore the same Debian release.
     options:
-      pgbackrest_members:
+      pgbackrest_members: &pgbackrest_members
         description: Inventory names of the PostgreSQL cluster members.
         type: list
         default: '{{ groups[''postgresql''] }}'
@@ -185,6 +185,8 @@ argument_specs:
     options:
       pgbackrest_stanza: *pgbackrest_stanza
       pgbackrest_postgresql_data_directory: *pgbackrest_postgresql_data_directory
+      pgbackrest_members: *pgbackrest_members
+      pgbackrest_repository_hosts: *pgbackrest_repository_hosts
       pgbackrest_restore_target_time:
         description: Target time for point-in-time recovery, in ISO 8601 format with a time zone. If empty, the latest state is restored.
         type: str
@@ -202,7 +204,7 @@ argument_specs:
         type: str
         default: latest
       pgbackrest_restore_accept_data_loss:
-        description: Whether to restore as far as the WAL archive allows, if the archive has a gap or ends too early.
+        description: Whether to restore as far as the WAL archive allows, if the archive has a gap or ends too early. Also allows an unverified backup.
         type: bool
         default: false
       pgbackrest_restore_positions:

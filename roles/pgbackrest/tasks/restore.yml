@@ -18,6 +18,21 @@
        if pgbackrest_restore_repository_copy else {} }}
   register: __pgbackrest_restored
 
+- name: Verify the backup's files on the repository host
+  sutazai.platform.pgbackrest_verify:
+    stanza: "{{ pgbackrest_stanza }}"
+    set: "{{ __pgbackrest_restored.backup.label }}"
+    config: "{{ __pgbackrest_local_repository_file if __pgbackrest_source in pgbackrest_members else __pgbackrest_configuration_file }}"
+    repository_copy: "{{ pgbackrest_restore_repository_copy }}"
+    accept_unverified: "{{ pgbackrest_restore_accept_data_loss }}"
+  delegate_to: "{{ __pgbackrest_source }}"
+  ignore_unreachable: "{{ pgbackrest_restore_accept_data_loss | bool }}"
+  when: pgbackrest_restore_plan_only | bool or pgbackrest_restore_repository_copy | length > 0
+  vars:
+    __pgbackrest_source: >-
+      {{ inventory_hostname if pgbackrest_restore_repository_copy
+         else pgbackrest_repository_hosts[__pgbackrest_restored.backup.repository | default(1) - 1] }}
+
 - name: Print the selected backup and the recovery target
   ansible.builtin.debug:
     msg: >-
