@@ -48,6 +48,7 @@ _value:
   description: >-
     The selected backups. Each has C(host), C(name), C(time), C(size_bytes), C(key_count), C(memory_bytes), the C(slots)
     to restore, the node that loads the file (C(on)), the file's C(path) on that node and its original path (C(source)).
+    C(total_slots) is the number of slots in the file.
   type: list
   elements: dict
 """

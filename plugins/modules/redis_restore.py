@@ -42,6 +42,14 @@ options:
       is set.
     type: bool
     default: false
+  backups:
+    description: >-
+      The result of the filter C(redis_backup_plan). The module fails before it deletes keys if these backups do not fit
+      the masters' C(maxmemory). Ignored if O(path) is set.
+    type: list
+    elements: dict
+    default: []
+    version_added: "0.2.0"
   user:
     description: System user that runs the temporary server.
     type: str
@@ -93,6 +101,7 @@ from collections.abc import Iterable, Iterator
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.sutazai.platform.plugins.module_utils.redis import nodes as redis_nodes
 from ansible_collections.sutazai.platform.plugins.module_utils.redis.backup import key_counts, parse_slots, refusal
+from ansible_collections.sutazai.platform.plugins.module_utils.redis.memory import restore_problem
 from ansible_collections.sutazai.platform.plugins.module_utils.redis.state import parse_info
 
 try:
@@ -268,7 +277,14 @@ def load(module: AnsibleModule, connections: redis_nodes.Connections) -> dict:
 
 
 def clear(module: AnsibleModule, connections: redis_nodes.Connections) -> dict:
-    masters = sorted(set(owners(connections).values()))
+    owner_of = owners(connections)
+    masters = sorted(set(owner_of.values()))
+    limits = {name: int(parse_info(connections.call(name, "INFO", "memory"))["maxmemory"]) for name in masters}
+    if problem := restore_problem(module.params["backups"], owner_of, limits):
+        module.fail_json(
+            msg=f"Nothing was restored. {problem} Raise redis_maxmemory_bytes and run site first. To restore anyway, "
+            "add -e redis_accept_low_maxmemory=true."
+        )
     keys = {name: sum(key_counts(connections.call(name, "INFO", "keyspace")).values()) for name in masters}
     why = refusal(keys)
     if why and not module.params["replace_data"]:
@@ -286,6 +302,7 @@ def main() -> None:
             slots={"type": "str", "default": "0-16383"},
             memory_bytes={"type": "int", "default": 0},
             replace_data={"type": "bool", "default": False},
+            backups={"type": "list", "elements": "dict", "default": []},
             user={"type": "str", "default": "redis"},
         ),
         supports_check_mode=True,

@@ -164,7 +164,13 @@ def test_destroyed_data_comes_back_and_live_data_is_not_overwritten(servers):
     shutil.rmtree(servers.directory / f"{lost}-backups")
     chosen = plan(backups(servers), "", servers.members)
 
-    assert servers.run("redis_restore", check=True, replace_data=True)["changed"]
+    # The limit applies to a master's own share of the backups.
+    needed = [one["memory_bytes"] for one in chosen]
+    servers.call(lost, "CONFIG", "SET", "maxmemory", min(needed) - 1)
+    assert f"on {lost}, whose maxmemory is" in servers.run("redis_restore", replace_data=True, backups=chosen)["msg"]
+    servers.call(lost, "CONFIG", "SET", "maxmemory", max(needed))
+    assert servers.run("redis_restore", check=True, replace_data=True, backups=chosen)["changed"]
+    servers.call(lost, "CONFIG", "SET", "maxmemory", 0)
     assert len(content(servers)) == 602
     assert servers.run("redis_restore", replace_data=True)["key_count"] == 602
     assert content(servers) == {}

@@ -55,6 +55,7 @@ def plan(backups: Sequence[dict], wanted: str, members: Sequence[str], staging: 
                 **{key: backup[key] for key in ("host", "name", "time", "size_bytes")},
                 **{key: int(backup["about"].get(key, 0)) for key in ("key_count", "memory_bytes")},
                 "slots": text_of_slots(slots),
+                "total_slots": len(parse_slots(backup["about"]["slots"])),
                 "on": backup["host"] if here else members[len(chosen) % len(members)],
                 "source": backup["path"],
                 "path": f"{staging}/{backup['host']}-{backup['name']}" if staging else backup["path"],

@@ -4,7 +4,11 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from ansible_collections.sutazai.platform.plugins.module_utils.redis.backup import parse_slots
 
 UNITS = {"": 1, "b": 1, "k": 10**3, "kb": 2**10, "m": 10**6, "mb": 2**20, "g": 10**9, "gb": 2**30}
 CONSEQUENCE = "Above maxmemory, Redis deletes keys or rejects writes, depending on maxmemory-policy."
@@ -29,3 +33,17 @@ def lower_limit_problem(limit: int, info: Mapping[str, str], configuration: str)
         return f"{change}, but the size of the data is unknown until Redis runs and has loaded it. {CONSEQUENCE}"
     used = int(info["used_memory"]) - int(info["mem_not_counted_for_evict"])
     return f"{change}, but Redis uses {used} bytes. {CONSEQUENCE}" if used > limit else ""
+
+
+def restore_problem(backups: Sequence[Mapping[str, Any]], owners: Mapping[int, str], limits: Mapping[str, int]) -> str:
+    """Why the planned backups do not fit the masters, or an empty string. Assumes that a backup's slots are equally large."""
+    needed: Counter[str] = Counter()
+    for backup in backups:
+        for master, count in Counter(owners[slot] for slot in parse_slots(backup["slots"])).items():
+            needed[master] += backup["memory_bytes"] * count // backup["total_slots"]
+    full = [
+        f"about {needed[master]} bytes on {master}, whose maxmemory is {limit} bytes"
+        for master, limit in limits.items()
+        if 0 < limit < needed[master]
+    ]
+    return f"The backups need {', and '.join(full)}. {CONSEQUENCE}" if full else ""

@@ -200,9 +200,10 @@ argument_specs:
         type: str
         choices: [noeviction, allkeys-lru, allkeys-lfu, allkeys-random, volatile-lru, volatile-lfu, volatile-random, volatile-ttl]
         default: noeviction
-      redis_accept_low_maxmemory:
+      redis_accept_low_maxmemory: &redis_accept_low_maxmemory
         description: >-
-          Whether to continue although the data exceeds a lowered C(maxmemory). Redis then deletes keys or rejects writes. Set it with C(-e) for one run.
+          Whether to continue although the data exceeds a lowered C(maxmemory), or a backup to restore exceeds C(maxmemory). Redis then deletes
+          keys or rejects writes. Set it with C(-e) for one run.
         type: bool
         default: false
       redis_appendonly:
@@ -633,6 +634,7 @@ argument_specs:
       redis_verify_wait_seconds: *redis_verify_wait_seconds
       redis_sentinel_port: *redis_sentinel_port
       redis_sentinel_master_name: *redis_sentinel_master_name
+      redis_accept_low_maxmemory: *redis_accept_low_maxmemory
       redis_restore_from:
         description:
           - Backups to restore. If empty, the newest backups are used.

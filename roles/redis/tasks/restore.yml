@@ -12,7 +12,7 @@
 - name: Select the Redis backups to restore
   ansible.builtin.include_tasks: restore_choose.yml
 
-- name: Check that Redis serves all hash slots and that the restore overwrites no keys
+- name: Check Redis' hash slots, memory limits and existing keys
   sutazai.platform.redis_restore: &cluster
     nodes: "{{ __redis_nodes }}"
     username: "{{ redis_admin_user }}"
@@ -21,6 +21,7 @@
     cert_file: "{{ redis_tls_cert_file }}"
     key_file: "{{ redis_tls_key_file }}"
     replace_data: "{{ redis_restore_replace_data }}"
+    backups: "{{ [] if redis_accept_low_maxmemory | bool else __redis_restore_plan }}"
   check_mode: true
   run_once: true
   changed_when: false # it only looks
