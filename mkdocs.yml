@@ -16,76 +16,48 @@ not_in_nav: |
   /reference/*/
   /repository/
 nav:
+  - index.md
   - Start:
-      - index.md
-      - tutorial.md
-      - support-matrix.md
-      - glossary.md
-  - Install:
-      - install.md
-      - sizing.md
-      - hosts.md
-      - ports.md
-      - firewall.md
-      - artifacts.md
-      - air-gap.md
-      - preflight.md
-      - migration.md
-      - migration-compose.md
-      - migration-postgresql.md
-      - migration-postgresql-checks.md
-      - migration-rabbitmq.md
-      - migration-graph-and-vectors.md
-      - migration-traffic.md
-      - redis-copier.md
-  - Applications:
-      - applications.md
-      - compose.md
-      - application-images.md
-      - application-stores.md
-      - application-routes.md
-      - application-networks.md
-      - application-operations.md
+      - start/tutorial.md
+      - start/planning.md
+      - start/install.md
+      - start/offline.md
+  - Run agents:
+      - run/deploy.md
+      - run/stores.md
+      - run/routes.md
+      - run/models.md
+      - run/workers.md
   - Operate:
-      - operations.md
-      - upgrades.md
-      - scaling.md
-      - maintenance.md
-      - disaster-recovery.md
-      - backup-restore.md
-      - offsite-backups.md
-      - secrets.md
-      - security.md
-      - audit.md
-      - erasure.md
-      - monitoring.md
-      - logs.md
+      - operate/changes.md
+      - operate/scaling.md
+      - operate/upgrades.md
+      - operate/backups.md
+      - operate/secrets.md
+      - operate/monitoring.md
+  - Handle an incident:
+      - incidents/troubleshooting.md
       - alerts.md
-      - failover-tests.md
-      - troubleshooting.md
-  - Components:
-      - gateway.md
-      - fabio.md
-      - agents.md
-      - workers.md
-      - models.md
-      - llama-server.md
-      - frameworks.md
-      - usage.md
-      - memory.md
-      - qdrant.md
-      - neo4j.md
-      - history.md
-      - postgresql.md
-      - redis.md
-      - rabbitmq.md
-      - mesh.md
-  - Reference:
-      - api.md
-      - limits.md
+      - offsite-backups.md
+      - incidents/recovery.md
+  - Migrate an existing platform:
+      - migrate/procedure.md
+      - migrate/stores.md
+  - Understand:
+      - understand/architecture.md
+      - understand/security.md
+      - understand/results.md
+  - Look up:
+      - playbooks.md
       - reference/README.md
-      - architecture.md
-      - decisions.md
-      - figures.md
-      - lab.md
-      - licences.md
+      - lookup/api.md
+      - lookup/compose.md
+      - lookup/gateway.md
+      - lookup/data-stores.md
+      - lookup/optional-components.md
+      - ports.md
+      - support-matrix.md
+      - lookup/glossary.md
+  - Contribute:
+      - contribute/lab.md
+      - contribute/decisions.md

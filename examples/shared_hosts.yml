@@ -1,5 +1,5 @@
 ---
-# The components of this platform share their hosts; docs/sizing.md has the memory and CPU budget.
+# The components of this platform share their hosts; docs/start/planning.md has the memory and CPU budget.
 platform_shared_hosts: true
 # false allows single instances, for a trial. Set it to true when the platform has grown to three hosts.
 platform_high_availability: true

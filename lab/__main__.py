@@ -1,6 +1,6 @@
 """Usage: python -m lab up|hosts|fresh|status|env|kill|start|down|image|new-secrets|forget-secrets
 
-The lab targets of the Makefile run these commands. `make help` describes the targets, and docs/lab.md lists the settings.
+The lab targets of the Makefile run these commands. `make help` describes the targets, and docs/contribute/lab.md lists the settings.
 """
 
 from __future__ import annotations
@@ -126,7 +126,9 @@ def announce(console: Console, settings: Settings, command: str, hosts: list[Hos
     console.note(
         f"disk     {checks.gib(engine_disk)} for hosts, {checks.gib(cache_disk)} for the cache {settings.cache}"
     )
-    console.note("network  this machine's Debian mirror, PyPI, the Go module proxy and Hugging Face (see docs/lab.md)")
+    console.note(
+        "network  this machine's Debian mirror, PyPI, the Go module proxy and Hugging Face (see docs/contribute/lab.md)"
+    )
     console.note(f"time     {estimate}")
     console.note(f"log      {console.log_path}")
 

@@ -24,7 +24,7 @@ rm -rf /var/lib/apt/lists/* /usr/lib/*/libLLVM* /usr/lib/*/libz3* /usr/lib/postg
 
 
 def add(settings: Settings, redis_hosts: Iterable[str]) -> None:
-    """Edits a new inventory as docs/migration-compose.md describes. The old host stays out of it."""
+    """Edits a new inventory as docs/migrate/procedure.md#migrate-a-docker-compose-host describes. The old host stays out of it."""
     source = settings.checkout / "lab/compose_company"
     shutil.copytree(source / "project", settings.project / "files/company")
     shutil.copy(source / "platform.yml", settings.group_vars / "migration.yml")

@@ -31,7 +31,7 @@
 #   only_with          the role runs only if this group has hosts
 #   only_if, or_if     variables. A host runs the role only if one of them is set and not empty
 #   memory_mb          minimum memory, as a number or per group
-#   memory_share       for a role that sizes itself from the host's memory (docs/sizing.md). `setting`: its variable, in percent. `alone_percent`:
+#   memory_share       for a role that sizes itself from the host's memory (docs/start/planning.md). `setting`: its variable, in percent. `alone_percent`:
 #                      the default on a dedicated host. `weight_mb`: its weight on a shared host. `overhead`: real use divided by the setting.
 #                      `amount_is_limit`: memory_set_by is a cgroup limit, which includes the overhead
 #   memory_set_by      variables, ending in _bytes or _mb, whose sum sets the role's memory as an absolute amount

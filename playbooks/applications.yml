@@ -1,6 +1,6 @@
 ---
 # Deploys the services in the variable `applications`, with their stores, networks and proxies. Does nothing without that variable.
-# The edge's routes come from gateway.yml. See docs/applications.md.
+# The edge's routes come from gateway.yml. See docs/run/deploy.md.
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
 

@@ -1,6 +1,6 @@
 ---
 # Takes a backup now, in addition to the scheduled ones. Each member of a component backs up its own data. PostgreSQL is backed up to each
-# host of the group backup. See docs/backup-restore.md.
+# host of the group backup. See docs/operate/backups.md.
 #   -e backup_component=redis        consul, rabbitmq, redis, postgresql, chroma, neo4j or all (the default)
 #   -e backup_fetch_directory=DIR    also copy the backups, except PostgreSQL's, to the controller. They contain data, tokens and password hashes
 #   -e backup_type=full              for PostgreSQL: full, diff or incr (the default)

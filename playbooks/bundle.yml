@@ -1,6 +1,6 @@
 ---
 # Builds one tarball with everything that site.yml would download for this inventory. It needs internet access but does not connect to the hosts.
-# Install from the tarball with -e platform_artifact_bundle=FILE. See docs/air-gap.md.
+# Install from the tarball with -e platform_artifact_bundle=FILE. See docs/start/offline.md#build-a-bundle.
 #   -e bundle_directory=DIR  the output directory. The default is .cache/bundles in the current directory
 #   --check                  list the contents without downloading
 - name: Build an offline bundle

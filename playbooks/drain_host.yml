@@ -37,4 +37,4 @@
       ansible.builtin.debug:
         msg: >-
           {{ inventory_hostname }} can be switched off. Its services start again at the next boot, or when you run site.yml. To install a new machine in
-          its place, run playbooks/replace_host.yml -e replace_host={{ inventory_hostname }}.
+          its place, run sutazai.platform.replace_host -e replace_host={{ inventory_hostname }}.

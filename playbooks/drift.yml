@@ -30,7 +30,7 @@
         quiet: true
         fail_msg: >-
           The live configuration differs from the inventory; see the table above. Run site.yml to apply the inventory, or update the inventory.
-          playbooks/export.yml writes the live configuration as variables.
+          sutazai.platform.export writes the live configuration as variables.
       run_once: true # noqa: run-once[task] one verdict for all
       delegate_to: localhost
       when: not drift_report_only | default(false) | bool

@@ -57,7 +57,7 @@
         dest: "{{ __directory }}/{{ item.key }}"
         content: |
           ---
-          # Exported from {{ platform_name }} by playbooks/export.yml. Add the secrets yourself.
+          # Exported from {{ platform_name }} by sutazai.platform.export. Add the secrets yourself.
           {{ item.value | to_nice_yaml(indent=2, width=120) }}
         mode: "0600"
       loop: "{{ __files }}"

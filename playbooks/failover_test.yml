@@ -1,5 +1,5 @@
 ---
-# Injects a fault while a test client writes, and reports lost writes and downtime. See docs/failover-tests.md.
+# Injects a fault while a test client writes, and reports lost writes and downtime. See docs/operate/changes.md#test-a-failover.
 #   -e failover_component=postgresql -e failover_fault=stop_host
 # To run several tests in sequence:
 #   -e '{"failover_tests": [{"component": "redis", "fault": "kill_process", "max_gap_seconds": 7}, ...]}'

@@ -1,5 +1,5 @@
 ---
-# Updates the firewall of every host, or removes it where firewall_enabled is false. Unreachable hosts are reported and skipped. See docs/firewall.md.
+# Updates the firewall of every host, or removes it where firewall_enabled is false. Unreachable hosts are reported and skipped. See docs/start/planning.md.
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
 

@@ -1,5 +1,5 @@
 ---
-# Moves agent memory from Chroma to PostgreSQL while agents read and write (docs/memory.md). If the run is interrupted, run it again.
+# Moves agent memory from Chroma to PostgreSQL while agents read and write (docs/run/workers.md#agent-memory). If the run is interrupted, run it again.
 - name: Check the settings for the move
   hosts: "{{ groups['agents'] | default([]) }}"
   gather_facts: false

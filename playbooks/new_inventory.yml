@@ -1,5 +1,5 @@
 ---
-# Writes an inventory and generates its secrets; see docs/install.md.
+# Writes an inventory and generates its secrets; see docs/start/install.md.
 #   -e new_inventory=prod -e new_inventory_hosts=a=10.0.0.1,b=10.0.0.2,c=10.0.0.3
 - name: Write a new inventory
   hosts: localhost

@@ -1,5 +1,5 @@
 ---
-# Copies all backups to the bucket platform_backup_bucket, and schedules restore drills. Without a bucket, nothing runs. See docs/offsite-backups.md.
+# Copies all backups to the bucket platform_backup_bucket, and schedules restore drills. Without a bucket, nothing runs. See docs/operate/backups.md.
 #   -e offsite_take_over=chroma    let new hosts write to repositories that have the backups of earlier hosts
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml

@@ -1,5 +1,5 @@
 ---
-# Installs the platform on new hosts and restores all data from the bucket. Run restore_inventory.yml first. See docs/offsite-backups.md.
+# Installs the platform on new hosts and restores all data from the bucket. Run restore_inventory.yml first. See docs/operate/backups.md#set-up-a-bucket.
 # The new hosts upload nothing before their data is restored. The options of restore_from_bucket.yml apply.
 - name: Validate the options of the rebuild
   ansible.builtin.import_playbook: parts/offsite/validate.yml

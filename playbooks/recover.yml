@@ -1,5 +1,5 @@
 ---
-# Recovers the platform after several hosts are lost for good, even if a cluster has lost its quorum. See docs/disaster-recovery.md.
+# Recovers the platform after several hosts are lost for good, even if a cluster has lost its quorum. See docs/incidents/recovery.md.
 # Without recover_confirm, the playbook only prints its plan and the data that is lost. If it is interrupted, run it again.
 #   -e recover_lost_hosts=node-1,node-2   required: the lost hosts, whose names new machines take
 #   -e recover_confirm=recover-1a2b3c4d   the code that the plan ends with

@@ -1,5 +1,5 @@
 ---
-# Runs one step of a Redis migration, after cache.yml has started the copier. docs/redis-copier.md explains the order.
+# Runs one step of a Redis migration, after cache.yml has started the copier. docs/migrate/stores.md#redis explains the order.
 #   -e redis_copier_step=compare                          compare the keys on both sides
 #   -e redis_copier_step=switch                           switch writes to the new cluster, and keep the old server up to date
 #   -e redis_copier_step=switch -e redis_copier_side=old  roll back to the old server without losing writes

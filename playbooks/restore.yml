@@ -1,5 +1,5 @@
 ---
-# Restores one component from a backup. If the component already has data, the run fails and describes that data. See docs/backup-restore.md.
+# Restores one component from a backup. If the component already has data, the run fails and describes that data. See docs/operate/backups.md.
 #   -e restore_component=redis      required: consul, rabbitmq, redis, postgresql, chroma or neo4j
 #   -e restore_replace_data=true    overwrite the existing data
 #   -e restore_from=...             the backup to restore; by default the newest. The role's <role>_restore_from describes the values

@@ -1,6 +1,6 @@
 ---
 # Restores each store's newest backup from the bucket into a temporary server, reads all other backups, and reports RPO and RTO.
-# The live data is not touched. See docs/offsite-backups.md.
+# The live data is not touched. See docs/operate/backups.md#set-up-a-bucket.
 #   -e drill_component=redis      consul, rabbitmq, redis, postgresql, chroma, neo4j, controller or all (the default)
 #   -e drill_report_file=FILE     also write the results to this file on the controller, as JSON
 - name: Check the controller's keys
@@ -40,7 +40,7 @@
     - name: Require a bucket
       ansible.builtin.assert:
         that: platform_backup_bucket | default('') | length > 0
-        fail_msg: platform_backup_bucket is not set. Set it as docs/offsite-backups.md describes, and run site.
+        fail_msg: platform_backup_bucket is not set. Set it as docs/operate/backups.md#set-up-a-bucket describes, and run site.
         quiet: true
     - name: Validate drill_component
       ansible.builtin.assert:

@@ -1,5 +1,5 @@
 ---
-# Replaces the data of running stores with the newest backups in the bucket. rebuild.yml uses this playbook. See docs/offsite-backups.md.
+# Replaces the data of running stores with the newest backups in the bucket. rebuild.yml uses this playbook. See docs/operate/backups.md#set-up-a-bucket.
 #   -e restore_replace_data=true          required
 #   -e restore_component=chroma           required: rabbitmq, redis, postgresql, chroma, neo4j or all. Only rebuild.yml restores Consul
 #   -e restore_from=20261124T220000Z      ignore newer backups

@@ -1,5 +1,5 @@
 ---
-# The first step of a rebuild on a new controller: downloads the inventory and the state directory. See docs/offsite-backups.md.
+# The first step of a rebuild on a new controller: downloads the inventory and the state directory. See docs/operate/backups.md#set-up-a-bucket.
 # Pass the vault password as usual, and the access key in the environment variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
 #   -e platform_backup_bucket=URL    required
 #   -e restore_directory=DIR         required: a new or empty directory

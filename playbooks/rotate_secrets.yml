@@ -1,6 +1,6 @@
 ---
 # Rotates secrets to the values in the inventory, one host at a time and only while the host's clusters are healthy. If it is interrupted, run it again.
-# docs/secrets.md explains what to change in the inventory first.
+# docs/operate/secrets.md explains what to change in the inventory first.
 #   -e rotate_secrets_component=redis    required: consul_tokens, gossip_key, certificates, ca (includes certificates), rabbitmq, redis, postgresql or all
 #   -e rotate_secrets_before=1795547363  replace tokens, certificates and CAs created before this Unix timestamp. The default is the start of the run
 - name: Validate the rotation options

@@ -1,5 +1,5 @@
 ---
-# Silences the notifications of a host, of an alert, or of one alert on one host. See docs/monitoring.md.
+# Silences the notifications of a host, of an alert, or of one alert on one host. See docs/operate/monitoring.md.
 #   -e silence_host=node-1 -e silence_alert=DiskFillsUp  at least one of the two
 #   -e silence_minutes=120                               the duration
 #   -e silence_state=absent                              ends the silence that has the same host and alert

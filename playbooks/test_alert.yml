@@ -1,5 +1,5 @@
 ---
-# Sends the alert TestAlert to the real receivers, and fails if Alertmanager cannot deliver it. See docs/monitoring.md.
+# Sends the alert TestAlert to the real receivers, and fails if Alertmanager cannot deliver it. See docs/operate/monitoring.md.
 #   -e severity=warning                    the alert's severity, which routes can match. The default is critical
 #   -e '{"labels": {"team": "database"}}'  further labels
 - name: Choose a monitoring host

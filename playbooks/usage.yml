@@ -1,5 +1,5 @@
 ---
-# Prints what is stopped and how much of each token budget is spent. With one of these arguments, it first sets the stop switch (docs/usage.md):
+# Prints what is stopped and how much of each token budget is spent. With one of these arguments, it first sets the stop switch (docs/run/routes.md):
 #   -e stop_consumer=billing    -e resume_consumer=billing
 #   -e stop_model=assistant     -e resume_model=assistant
 

@@ -19,7 +19,7 @@ HEADER = ("| input | message | where | remedy |", "|---|---|---|---|")
 INTRODUCTION = """\
 # Preflight messages
 
-Each row starts from a valid platform, makes one input invalid, and shows the message that [preflight](../../docs/preflight.md) prints.
+Each row starts from a valid platform, makes one input invalid, and shows the message that [preflight](../../docs/start/install.md#preflight-checks) prints.
 The same cases run as unit tests. To regenerate this page, run `.venv/bin/python -m benchmarks.preflight > benchmarks/preflight/README.md`.
 """
 

@@ -4,7 +4,7 @@ release_summary: >-
 major_changes:
   - >-
     The defaults are Consul 1.22.7, Envoy 1.38.3 for sidecars, and Ollama 0.24.0. ``site`` upgrades to them unless the inventory sets the versions, and Consul
-    cannot be downgraded; see ``docs/artifacts.md``.
+    cannot be downgraded; see ``docs/start/offline.md``.
   - >-
     ``new_inventory`` writes a complete inventory with generated secrets. ``site`` works from an installed collection, builds the runtime and the agent
     image, and ends with a test request.
@@ -22,6 +22,8 @@ major_changes:
   - With ``platform_backup_bucket``, encrypted backups go to S3-compatible storage. ``restore_drill`` tests them, and ``rebuild`` restores a whole platform.
   - The playbook ``recover`` restores clusters that have lost their quorum for good. It prints what is lost and needs a confirmation.
 minor_changes:
+  - >-
+    Preflight checks the apt sources of new hosts.
   - >-
     new_inventory - new options for SSH addresses, a bastion and a Kong pair. Three or more hosts always get monitoring, and ``site`` prints the status page's
     address. ``alertmanager_receivers`` is optional.
@@ -58,7 +60,7 @@ minor_changes:
   - llama_server - a new role runs llama.cpp's llama-server with one GGUF model behind mutual TLS.
   - ollama - ``ollama_parallel`` defaults to 0, which sizes parallel requests from memory. Set it to 1 for the previous behavior.
   - ollama - verification fails if a GPU is unused, unless ``ollama_allow_cpu`` is set. ``ollama_rocm`` and ``ollama_environment`` are new.
-  - redis - the agents' user can access ``usage:*`` and ``task:*:client``. If ``redis_users`` defines that user, add the rules from ``docs/agents.md``.
+  - redis - the agents' user can access ``usage:*`` and ``task:*:client``. If ``redis_users`` defines that user, add the rules from ``docs/run/workers.md``.
   - agent - the OpenAI-compatible API has tools, structured output, reasoning, images, several models, ``/v1/responses`` and ``/v1/completions``.
   - celery - the backend ``openai`` uses llama-server, vLLM or a hosted API. Chats without a limit end after ``celery_inference_max_tokens``.
   - haproxy - ``haproxy_cors_origins`` lets web pages call the API.
@@ -72,8 +74,8 @@ minor_changes:
   - registrar - containers can have a TCP check and their own check interval.
   - Agents and load balancers write an audit line for each request.
   - Each partition has backlog queues, so that one tenant's tasks do not delay another's. Tasks are ordered by tenant and agent.
-  - agent - every request has stated limits (``docs/limits.md``), and agents can have their own restricted RabbitMQ and Redis users.
-  - rabbitmq - ``dead-letters`` has a size limit and an expiry. Read "Upgrade from 0.1.0" in ``docs/upgrades.md`` before you run ``site``.
+  - agent - every request has stated limits (``docs/run/workers.md#request-limits``), and agents can have their own restricted RabbitMQ and Redis users.
+  - rabbitmq - ``dead-letters`` has a size limit and an expiry. Read "Upgrade notes" in ``docs/operate/upgrades.md`` before you run ``site``.
   - The history keeps the rows of tenants without a partition in ``agent_data_overflow``.
   - pki - the hosts of the group ``agents`` get a new certificate once, which names that group.
   - Checksums of third-party downloads are optional. The controller pins the publisher's checksum on first use.
@@ -91,7 +93,7 @@ minor_changes:
   - consul - adding or removing a server restarts no other Consul agent. An upgrade from 0.1.0 restarts each Consul agent once.
   - >-
     Components that share a host now divide its memory, so ``site`` lowers the default memory limits of Redis, RabbitMQ, PostgreSQL, Chroma, Qdrant and Neo4j
-    on such hosts. Read ``docs/sizing.md`` first if they hold much data.
+    on such hosts. Read ``docs/start/planning.md`` first if they hold much data.
   - agent - agents also run on Swarm managers that are in the group ``agents``.
   - redis - with Sentinel, the health check of ``redis.service.consul`` is the service ``redis-role``, and its timeout is 0.8 s instead of 2 s.
   - swarm - ``swarm_restart_drain`` is true by default if another host runs agents.
@@ -104,7 +106,7 @@ breaking_changes:
 security_fixes:
   - >-
     With Fabio 1.7.3, a double-encoded path could reach a service that the gateway had not authorized. Your own load balancers must reject such paths; see
-    ``docs/gateway.md``.
+    ``docs/lookup/gateway.md``.
   - >-
     docker - the role installs ``apparmor`` where the kernel enables it. Without the package, containers ran unconfined. Rebuild offline bundles.
   - >-
@@ -124,6 +126,19 @@ security_fixes:
     keys and the tracing and monitoring passwords if others can read the journals.
   - A tarball that was built from a checkout contained its inventories and their secrets. Inventories, vaults and keys are no longer included.
 bugfixes:
+  - >-
+    restore - A damaged PostgreSQL base backup, or a Redis backup that does not fit ``maxmemory``, is rejected before anything stops.
+  - >-
+    redis, application_redis - ``site`` stops before it lowers ``maxmemory`` below the data in use, unless ``redis_accept_low_maxmemory`` or
+    ``application_redis_accept_low_maxmemory`` is set.
+  - >-
+    patroni - A promotion waits for a slow backup repository twice instead of 5 times.
+  - >-
+    ``/etc/hosts``, the sysctl files and the Erlang cookie are flushed to the disk. ``90-sutazai.conf`` now holds only the entries of ``base_sysctl``.
+  - >-
+    Playbooks stop if ``platform_identity_keys`` or ``platform_applications_key`` lacks the deployed key. ``pki_replace_keys`` allows the replacement.
+  - >-
+    ``rotate_secrets`` gives the agents and workers their new Redis, RabbitMQ and PostgreSQL passwords before the old ones stop working.
   - >-
     Applications receive paths such as ``report%231`` unchanged. Other routes to Fabio return 400 for such paths.
   - >-
@@ -185,7 +200,7 @@ bugfixes:
   - migration - RabbitMQ queues keep their effective policy. Non-durable queues, delayed retries and reply queues are moved or reported as blockers.
   - migration - the Redis copier detects evictions and unlisted databases, copies the expiry of hash fields, and needs a write fence on the new side.
   - migration - ``finish.yml`` runs all checks before it retires a server, and a rollback restores the previous DNS records.
-  - agent - embeddings from uncased BERT models on Ollama are correct for accented and non-Latin text. Store such passages again (``docs/memory.md``).
+  - agent - embeddings from uncased BERT models on Ollama are correct for accented and non-Latin text. Store such passages again (``docs/run/workers.md``).
   - agent - a memory passage that exceeds the embedding model's context length gets 422. Before, only its beginning was searchable.
   - agent - ``/v1/embeddings`` no longer fails for long input on Ollama, and a task is retried if the model's runner crashes.
   - ollama - embeddings have their own queue, and an embedding model can be first in ``ollama_models``.

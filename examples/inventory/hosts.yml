@@ -1,5 +1,5 @@
 ---
-# The smallest clusters that survive the loss of any one host or rack. Names and addresses are examples (docs/hosts.md has the naming rules).
+# The smallest clusters that survive the loss of any one host or rack. Names and addresses are examples (docs/start/planning.md has the naming rules).
 # The hosts that serve requests are in request_path.yml. Delete that file if you need only the clusters.
 #
 # platform_failure_domain groups hosts that can fail together (rack, room, hypervisor). Preflight fails if one domain has the majority

@@ -1,5 +1,5 @@
 ---
-# Monitoring: metrics, alerts, logs and traces (docs/monitoring.md). Without this file, no alert is sent when a host fails.
+# Monitoring: metrics, alerts, logs and traces (docs/operate/monitoring.md). Without this file, no alert is sent when a host fails.
 all:
   children:
     monitoring: # two hosts; each scrapes all targets, including the other host
@@ -18,7 +18,7 @@ all:
       hosts:
         monitoring-1:
         monitoring-2:
-    # grafana: optional, the same dashboards in Grafana (docs/monitoring.md)
+    # grafana: optional, the same dashboards in Grafana (docs/operate/monitoring.md)
     flower: # web UI for the workers
       hosts:
         monitoring-1:

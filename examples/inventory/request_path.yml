@@ -21,14 +21,14 @@ all:
         agent-1: {platform_address: 10.20.0.81, platform_failure_domain: rack-a}
         agent-2: {platform_address: 10.20.0.82, platform_failure_domain: rack-b}
         agent-3: {platform_address: 10.20.0.83, platform_failure_domain: rack-c}
-    ollama: # two or more model servers (docs/models.md)
+    ollama: # two or more model servers (docs/run/models.md)
       hosts:
         model-1: {platform_address: 10.20.0.86, platform_failure_domain: rack-a}
         model-2: {platform_address: 10.20.0.87, platform_failure_domain: rack-b}
-    # llama_server: optional, two or more model servers that run llama.cpp instead of Ollama (docs/llama-server.md)
-    # chroma: optional, vector database for other applications, or for the agents' memory instead of PostgreSQL (docs/memory.md)
-    # qdrant: optional vector database for other applications, on one host or at least three (docs/qdrant.md)
-    # neo4j: optional graph database for other applications, on one host, or on two with a standby (docs/neo4j.md)
+    # llama_server: optional, two or more model servers that run llama.cpp instead of Ollama (docs/run/models.md#use-llama-server)
+    # chroma: optional, vector database for other applications, or for the agents' memory instead of PostgreSQL (docs/run/workers.md#agent-memory)
+    # qdrant: optional vector database for other applications, on one host or at least three (docs/lookup/optional-components.md#qdrant)
+    # neo4j: optional graph database for other applications, on one host, or on two with a standby (docs/lookup/optional-components.md#neo4j)
     fabio: # two or more; may be hosts of other groups
       hosts:
         agent-1:
@@ -37,6 +37,6 @@ all:
       hosts:
         agent-1:
         agent-2:
-    # application_redis: optional, three hosts for the Redis servers of your own services (docs/applications.md)
-    # mesh: optional, services that communicate through Envoy sidecars (docs/mesh.md)
-    # redis_copier: optional, one host that migrates an existing Redis server into the cluster (docs/redis-copier.md)
+    # application_redis: optional, three hosts for the Redis servers of your own services (docs/run/deploy.md)
+    # mesh: optional, services that communicate through Envoy sidecars (docs/lookup/optional-components.md#service-mesh)
+    # redis_copier: optional, one host that migrates an existing Redis server into the cluster (docs/migrate/stores.md#redis)

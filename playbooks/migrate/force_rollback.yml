@@ -1,7 +1,7 @@
 ---
 # Makes the old platform writable again while the new platform is down. Writes that were not replicated yet are then missing on the old platform.
-#   ansible-playbook -i inventories/production -i inventories/legacy playbooks/migrate/force_rollback.yml
-# It only reports what may be missing, unless you add -e migration_force_confirm=true. See docs/migration.md.
+#   ansible-playbook -i inventories/production -i inventories/legacy sutazai.platform.migrate.force_rollback
+# It only reports what may be missing, unless you add -e migration_force_confirm=true. See docs/migrate/procedure.md.
 - name: Force a rollback without the new platform
   hosts: localhost
   gather_facts: false

@@ -1,6 +1,6 @@
 ---
 # Lists everything on the old platform as moved, left behind or blocking, and fails if anything blocks. Changes nothing on any server.
-#   ansible-playbook -i inventories/production -i inventories/legacy playbooks/migrate/report.yml
+#   ansible-playbook -i inventories/production -i inventories/legacy sutazai.platform.migrate.report
 - name: Write the migration report
   hosts: consul_servers[0]
   gather_facts: false

@@ -7,7 +7,7 @@
     - name: Fail if the group monitoring is empty or excluded
       ansible.builtin.assert:
         that: groups['monitoring'] | default([]) | intersect(ansible_play_hosts) | length > 0
-        fail_msg: The group monitoring has no hosts, or --limit excludes them. See docs/monitoring.md.
+        fail_msg: The group monitoring has no hosts, or --limit excludes them. See docs/operate/monitoring.md.
         quiet: true
       run_once: true
 

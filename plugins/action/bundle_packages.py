@@ -23,7 +23,7 @@ class ActionModule(BundleAction):
             )
             raise bundle_file.BundleError(
                 f"The bundle {bundle} has no packages for {release} (it has: {', '.join(held) or 'none'}). Rebuild "
-                "it with playbooks/bundle.yml, with bundle_release and bundle_architecture set for this host."
+                "it with sutazai.platform.bundle, with bundle_release and bundle_architecture set for this host."
             )
         return self.execute_with_part({"bundle": bundle, "repository_sha256": entry["sha256"]}, part, task_vars)
 

@@ -25,7 +25,7 @@ class ActionModule(ActionBase):
         inventory = self._task.args.get("inventory")
         if not isinstance(inventory, dict) or "plan" not in inventory:
             raise AnsibleActionFail(
-                "inventory must be the result of preflight_inventory. Run playbooks/preflight.yml from the start."
+                "inventory must be the result of preflight_inventory. Run sutazai.platform.preflight from the start."
             )
         variable = self._task.args["results"]
         hostvars = task_vars["hostvars"]

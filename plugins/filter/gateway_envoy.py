@@ -9,7 +9,7 @@ version_added: "0.1.0"
 author: SutazAI platform team (@sutazai)
 description: >-
   Validates the routing table and generates Envoy's bootstrap configuration and file-based xDS resources. If the table is invalid, the filter fails
-  and lists all errors. See C(docs/gateway.md) for the format.
+  and lists all errors. See C(docs/lookup/gateway.md) for the format.
 positional: settings
 options:
   _input:

@@ -9,7 +9,7 @@ version_added: "0.1.0"
 author: SutazAI platform team (@sutazai)
 description: >-
   Validates the routing table and generates the configuration for Kong 3.9 in DB-less mode. If the table is invalid, the filter fails and lists all
-  errors. See C(docs/gateway.md) for the format.
+  errors. See C(docs/lookup/gateway.md) for the format.
 positional: gateways, traces_url, service_name, traces_login
 options:
   _input:

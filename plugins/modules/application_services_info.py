@@ -104,7 +104,7 @@ def report(
             reasons = [count, now.message, *model.complaints(own, hostnames, 2)]
             problems.append(redacted(f"{full_name}: {'; '.join(filter(None, reasons))}"))
     problems += [
-        f"The service {each} of {name} does not exist. Run playbooks/applications.yml."
+        f"The service {each} of {name} does not exist. Run sutazai.platform.applications."
         for each in expected
         if each not in states
     ]

@@ -82,7 +82,7 @@ options:
     type: path
     required: true
   bundle:
-    description: Path on the controller of a bundle created by C(playbooks/bundle.yml). Empty means none.
+    description: Path on the controller of a bundle created by C(sutazai.platform.bundle). Empty means none.
     type: str
     default: ""
   mirror:

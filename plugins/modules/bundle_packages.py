@@ -9,7 +9,7 @@ short_description: Configure apt to install packages from a bundle
 version_added: "0.1.0"
 description:
   - Lets a host without internet access install Debian packages from an offline bundle.
-  - Extracts the Debian packages for this host's release from a bundle created by C(playbooks/bundle.yml). The file
+  - Extracts the Debian packages for this host's release from a bundle created by C(sutazai.platform.bundle). The file
     C(/etc/apt/apt.conf.d/99sutazai-bundle) makes apt use only these packages. The host's own apt sources are kept, but
     apt ignores them.
   - Without O(bundle), restores the host's own sources. If apt can't read them, the module fails and the bundle stays in use.

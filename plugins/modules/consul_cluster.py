@@ -320,7 +320,7 @@ class Cluster:
         elif own.missing:
             raise Refused(
                 f"The cluster at {self.api.url} does not recognize the management token (consul_management_token, by default "
-                "platform_consul_management_token). Check the token, and run playbooks/discovery.yml to set up the servers with it."
+                "platform_consul_management_token). Check the token, and run sutazai.platform.discovery to set up the servers with it."
             )
         self.api.demand(own, "Reading the management token failed")
         if not is_management(own.data):

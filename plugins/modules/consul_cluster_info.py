@@ -200,7 +200,7 @@ def look(parameters: dict[str, Any]) -> dict[str, Any]:
         parameters = {**parameters, "token": token_in(parameters["token_file"])}
         if not parameters["token"]:
             problems.append(
-                f"{parameters['token_file']} is unreadable or contains no ACL token. Run playbooks/discovery.yml if the agent is not set up yet."
+                f"{parameters['token_file']} is unreadable or contains no ACL token. Run sutazai.platform.discovery if the agent is not set up yet."
             )
     api = ConsulApi(parameters)
     try:

@@ -141,7 +141,7 @@ class Cluster:
         if not patiently(self.api.leader, self.patience).ok:
             raise Refused(
                 no_leader_problem(self.api.url)
-                + " Servers cannot be removed without a quorum. If the quorum is permanently lost, see docs/troubleshooting.md."
+                + " Servers cannot be removed without a quorum. If the quorum is permanently lost, see docs/incidents/troubleshooting.md."
             )
         self.peers: list[dict[str, Any]] = self.demand(
             "GET", "/v1/operator/raft/configuration", "Reading the Raft peers"

@@ -12,7 +12,7 @@ author: SutazAI platform team (@sutazai)
 description:
   - Installs updates like C(apt-get upgrade), including new kernels. Removes no packages and keeps existing configuration files.
   - Skips held packages and packages in C(Unattended-Upgrade::Package-Blacklist). The role C(base) puts the platform's services on that list. Upgrade
-    them with C(playbooks/rolling_upgrade.yml).
+    them with C(sutazai.platform.rolling_upgrade).
   - A host needs a reboot if a newer kernel is installed, if processes still use replaced programs or libraries, or if a package requested a reboot.
     Processes in login sessions and containers are ignored.
 options:

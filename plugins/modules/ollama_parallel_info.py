@@ -107,7 +107,7 @@ def main() -> None:
             module.fail_json(msg=f"Ollama does not respond at {given['url']}: {error}. Check `journalctl -u ollama`.")
     missing = sorted(set(given["models"]) - {model.name for model in models})
     if missing and not module.check_mode:
-        module.fail_json(msg=f"Ollama lacks the models {', '.join(missing)}. Run playbooks/models.yml.")
+        module.fail_json(msg=f"Ollama lacks the models {', '.join(missing)}. Run sutazai.platform.models.")
     memory = sizing.available_bytes(
         memory_bytes() * given["memory_percent"] // 100,
         [gpu.vram_bytes for gpu in gpus.of_host(module)],

@@ -172,7 +172,7 @@ def main() -> None:
 
     if not result["installed"]:
         leave(
-            ["pgBackRest is not installed on this host. Run playbooks/database.yml to install it."],
+            ["pgBackRest is not installed on this host. Run sutazai.platform.database to install it."],
             pgbackrest.describe([], stanza),
         )
     repositories = pgbackrest_archive.each(stanza, "info")

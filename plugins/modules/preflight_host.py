@@ -9,7 +9,7 @@ short_description: Collect the state of a host for the preflight checks
 version_added: "0.1.0"
 description:
   - Reads the distribution, memory, free disk space, listening ports, installed versions and the cluster membership stored in existing data directories.
-  - Changes nothing. C(playbooks/preflight.yml) compares the result with the inventory.
+  - Changes nothing. C(sutazai.platform.preflight) compares the result with the inventory.
   - The action plugin of the same name also measures the host's clock skew, and checks the downloads of O(roles).
 author: SutazAI platform team (@sutazai)
 attributes:

@@ -10,7 +10,7 @@ version_added: "0.1.0"
 description:
   - Validates the inventory files and the variables of all hosts. Reports all problems in one message, each with its location and the fix.
   - Runs on the controller, also in check mode, and always validates the whole inventory, regardless of C(--limit). Use it with C(run_once).
-  - C(docs/preflight.md) lists the rules and their settings.
+  - C(docs/start/install.md#preflight-checks) lists the settings.
 author: SutazAI platform team (@sutazai)
 attributes:
   check_mode: {support: full, description: Reads only.}

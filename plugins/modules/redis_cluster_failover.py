@@ -99,7 +99,7 @@ def half_moved(seen: dict[str, Observation], name: str) -> str:
     return (
         f"{len(slots)} slot(s) from or to this node are partly migrated (the first is {slots[0]}). After a "
         "failover, clients would not find the keys that were already migrated. Wait for the migration to finish, "
-        "or resume it with playbooks/scale.yml. Then try again."
+        "or resume it with sutazai.platform.scale. Then try again."
     )
 
 

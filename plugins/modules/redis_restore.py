@@ -178,7 +178,7 @@ def only_master(connections: redis_nodes.Connections) -> str:
     if len(masters) != 1:
         raise redis_nodes.NodeError(
             f"A restore needs one master, but there are {len(masters)} ({', '.join(masters) or 'none'}). Wait for "
-            "the failover to finish, or run playbooks/cache.yml."
+            "the failover to finish, or run sutazai.platform.cache."
         )
     return masters[0]
 
@@ -194,7 +194,7 @@ def owners(connections: redis_nodes.Connections) -> dict[int, str]:
     found = {slot: one.name for one in seen.values() for first, last in one.me.slots for slot in range(first, last + 1)}
     if len(found) < len(parse_slots("0-16383")):
         raise redis_nodes.NodeError(
-            f"Only {len(found)} of 16384 slots are served. Create the cluster first with playbooks/cache.yml."
+            f"Only {len(found)} of 16384 slots are served. Create the cluster first with sutazai.platform.cache."
         )
     return found
 

@@ -28,7 +28,7 @@ APPLICATIONS = KeyFile(
 )
 REMEDY = (
     "Copy platform_state_directory from the controller that last changed the platform, or download it from the "
-    "backup bucket with the playbook restore_inventory (docs/troubleshooting.md#the-controller-lacks-a-key)."
+    "backup bucket with the playbook restore_inventory (docs/incidents/troubleshooting.md#the-controller-lacks-a-key)."
 )
 
 

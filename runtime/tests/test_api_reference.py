@@ -1,4 +1,4 @@
-"""docs/api.md and /v1/openapi.json describe every route of the agent."""
+"""docs/lookup/api.md and /v1/openapi.json describe every route of the agent."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from sutazai_runtime.agent.settings import AgentSettings
 from sutazai_runtime.schemas.erasure import Scope
 from sutazai_runtime.schemas.memory import ForgetRequest, RecallRequest, SearchRequest, StoreRequest
 
-PAGE = (Path(__file__).resolve().parents[2] / "docs/api.md").read_text(encoding="utf-8")
+PAGE = (Path(__file__).resolve().parents[2] / "docs/lookup/api.md").read_text(encoding="utf-8")
 
 
 class Forgetting(Recorded):

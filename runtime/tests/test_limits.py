@@ -24,7 +24,7 @@ from sutazai_runtime.agent.settings import AgentSettings, Limits
 from sutazai_runtime.schemas.embedding import unpacked
 
 CHECKOUT = Path(__file__).resolve().parents[2]
-PAGE = (CHECKOUT / "docs/limits.md").read_text(encoding="utf-8")
+PAGE = (CHECKOUT / "docs/run/workers.md").read_text(encoding="utf-8")
 AGENT = InProcessAgent()
 
 

@@ -14,7 +14,7 @@ from sutazai_runtime.agent.model_api.chat_body import ChatMessage
 from sutazai_runtime.agent.model_api.routes import BODIES
 
 CHAT, RESPONSES, COMPLETIONS, EMBEDDINGS = BODIES
-PAGE = (Path(__file__).resolve().parents[2] / "docs/frameworks.md").read_text(encoding="utf-8")
+PAGE = (Path(__file__).resolve().parents[2] / "docs/run/models.md").read_text(encoding="utf-8")
 TYPES = (chat.CompletionCreateParams, responses.ResponseCreateParams, CompletionCreateParams, EmbeddingCreateParams)
 VALID = {CHAT: {"messages": [{"role": "user", "content": "Hi"}]}, COMPLETIONS: {"prompt": "Hi"}}
 VALID |= dict.fromkeys((RESPONSES, EMBEDDINGS), {"input": "Hi"})

@@ -31,7 +31,7 @@ def script_of(examples):
             if example.fails
             else example.code
         )
-    return "\n".join(lines)
+    return "\n".join(lines).replace(" -i prod", "")  # lab-env has set the inventory
 
 
 @pytest.mark.parametrize("page", [page for page in PAGES if examples_of(page)])

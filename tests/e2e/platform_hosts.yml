@@ -1,5 +1,5 @@
 ---
-# For LAB_MORE_HOSTS: all that the request path has beside the four clusters (docs/architecture.md). About 20 GiB of memory in all.
+# For LAB_MORE_HOSTS: all that the request path has beside the four clusters (docs/understand/architecture.md). About 20 GiB of memory in all.
 all:
   vars:
     # benchmarks/autoscaler has agents follow a queue, as their processors have little to do.

@@ -29,7 +29,7 @@ def port_of(container: dict, inside: int) -> str:
 
 
 def identity(node) -> str:
-    """curl's option for POST /v1/tasks, signed as docs/gateway.md describes."""
+    """curl's option for POST /v1/tasks, signed as docs/lookup/gateway.md describes."""
     text = f"v1 {int(time.time())} {uuid.uuid4()} POST /v1/tasks e2e 42 -"
     signature = hmac.digest(node.identity_key.encode(), text.encode(), "sha256").hex()
     return f"--header 'X-Sutazai-Identity: {text} {signature}'" if node.identity_key else ""

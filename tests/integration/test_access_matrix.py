@@ -119,7 +119,7 @@ def digest(consumer: str) -> Headers:
 
 
 def signed(method: str, path: str, tenants: str = "42", key: str = SIGNING_KEY, age_seconds: int = 0) -> str:
-    """An identity in the format of docs/gateway.md."""
+    """An identity in the format of docs/lookup/gateway.md."""
     text = f"v1 {int(time.time()) - age_seconds} {uuid.uuid4()} {method} {path} owner {tenants} -"
     return f"{text} {hmac.digest(key.encode(), text.encode(), 'sha256').hex()}"
 

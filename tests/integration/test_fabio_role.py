@@ -475,8 +475,8 @@ def test_it_is_known_to_gateways_before_it_stops_and_ends_what_it_has_begun(site
 
 
 def routes(site: Site) -> dict:
-    """As docs/fabio.md gives them to the gateways, with these hosts."""
-    text = (ROOT / "docs/fabio.md").read_text(encoding="utf-8")
+    """As docs/lookup/gateway.md gives them to the gateways, with these hosts."""
+    text = (ROOT / "docs/lookup/gateway.md").read_text(encoding="utf-8")
     block = next(block for block in re.findall(r"```yaml\n(.*?)```", text, re.DOTALL) if "gateway_routes" in block)
     table = yaml.safe_load(block)["gateway_routes"]
     table["upstreams"][0]["hosts"] = [{"address": "127.0.0.1", "port": fabio.port} for fabio in site.fabios.values()]

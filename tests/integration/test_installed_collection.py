@@ -118,7 +118,7 @@ BROKEN = {
 @pytest.mark.parametrize("text", [*BROKEN.values(), ""], ids=[*BROKEN, "a sound one"])
 def test_no_playbook_goes_on_with_half_an_inventory_where_the_page_s_settings_are(tmp_path, text):
     """Not only site.yml, which begins with preflight."""
-    (settings,) = re.findall(r"```ini\n(.*?)```", (CHECKOUT / "docs/install.md").read_text(), re.DOTALL)
+    (settings,) = re.findall(r"```ini\n(.*?)```", (CHECKOUT / "docs/start/install.md").read_text(), re.DOTALL)
     (tmp_path / "ansible.cfg").write_text(settings)
     (tmp_path / "inventory").mkdir()
     (tmp_path / "inventory/hosts.yml").write_text("clients:\n  hosts: {client-1: }\n")

@@ -208,7 +208,7 @@ def test_a_company_moves_over_and_back_while_clients_write(move: Move) -> None:
         databases.ask(databases.new, "INSERT INTO invoices VALUES (7)")
         code, said = move.run("rollback")
         assert code != 0
-        assert "release.yml" in said
+        assert "migrate.release" in said
         code, said = move.run("release")
         assert code == 0, said[-4000:]
         assert databases.ask(databases.old, "SELECT id FROM invoices") == [(7,)]

@@ -203,7 +203,7 @@ def test_additions_during_the_migration_block_in_both_directions(case: Case) -> 
     case.run("old", "INSERT INTO agent_data (tenant_id) VALUES (1)")
     case.steps("examine", "publish", "copy")
     case.both('CREATE TABLE "Invoices" (id int PRIMARY KEY)')
-    assert "release.yml" in blockers(case, 0)['replication public."Invoices"']
+    assert "migrate.release" in blockers(case, 0)['replication public."Invoices"']
     assert list(blockers(case, 0, tables=["agent_data", "readings"])) == ['table public."Invoices"']
     assert blockers(case, 0, leave=["Invoices"]) == blockers(case) == {}
     case.both('DROP TABLE "Invoices"')

@@ -278,7 +278,7 @@ def test_a_forced_rollback_keeps_returning_shovels_from_taking_messages(case: Ca
     old.publish("", "orders", 3)
     time.sleep(2 * rabbitmq_shovels.RECONNECT_SECONDS)
     assert (old.count("orders"), new.count("orders")) == (3, 6)
-    assert "Run playbooks/migrate/rollback.yml first" in refusal(case, "release")
+    assert "Run sutazai.platform.migrate.rollback first" in refusal(case, "release")
     case.run("-switch")
     assert (old.count("orders"), new.count("orders")) == (9, 0)
 

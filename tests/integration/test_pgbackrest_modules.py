@@ -74,7 +74,7 @@ def test_from_an_empty_repository_to_restored_files(stanza):
     stanza.run("stanza-create")
     found = info(check=True)
     assert found["problems"] == [
-        "There is no backup yet. To take one, run playbooks/backup.yml -e backup_component=postgresql."
+        "There is no backup yet. To take one, run sutazai.platform.backup -e backup_component=postgresql."
     ]
     stanza.run("--type=full", "backup")
     found = info(check=True, max_age_hours=1)

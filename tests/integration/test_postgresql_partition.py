@@ -657,7 +657,7 @@ def test_the_comparison_finds_what_is_not_as_it_was_left(place):
 
 
 def test_a_conversion_can_be_given_up(place):
-    """As docs/postgresql.md says."""
+    """As docs/lookup/data-stores.md says."""
     ordinary_table(place, 3000)
     begun = place.popen(**EVENTS, batch_rows=100, batch_pause_ms=200)
     wait_for_copied(place, 100, begun)

@@ -131,8 +131,8 @@ def test_what_is_restarted_by_a_name_is_set_up_by_it(playbooks, name):
 
 
 def test_the_manual_has_every_tag():
-    section = text_of("docs/operations.md").partition("## Tags\n")[2].partition("\n## ")[0]
-    assert "The name of each [role](reference/README.md) is a tag" in section
+    section = text_of("docs/operate/changes.md").partition("## Tags\n")[2].partition("\n## ")[0]
+    assert "The name of each [role](../reference/README.md) is a tag" in section
     assert [name for name in sorted({*LAYERS, *RESTARTED} - set(COMPONENTS)) if f"`{name}`" not in section] == []
 
 

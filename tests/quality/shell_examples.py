@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from tests.quality.project import text_of, tracked
 
-PAGES = [name for name in tracked() if re.fullmatch(r"README\.md|docs/[^/]+\.md", name)]
+PAGES = [name for name in tracked() if re.fullmatch(r"README\.md|docs/(?!reference/).+\.md", name)]
 MARKED = re.compile(r'<!-- test: lab(, fails)?(?:, prints "([^"]+)")? -->\n+ *```bash\n(.*?)^ *```', re.M | re.S)
 
 

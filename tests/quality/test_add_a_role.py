@@ -121,8 +121,8 @@ def e2e_test(root):
 
 def records(root: Path) -> None:
     """The last step, which Tree does not check."""
-    change(root, "tests/tools/rotation.py", "NEVER = {\n", 'NEVER = {\n    "motd": "an example",\n')
-    change(root, "docs/licences.md", "| Flower |", "| motd | `motd` | MIT |\n| Flower |")
+    change(root, "tests/tools/suites.py", "NEVER = {\n", 'NEVER = {\n    "motd": "an example",\n')
+    change(root, "docs/lookup/glossary.md", "| Flower |", "| motd | `motd` | MIT |\n| Flower |")
     write(root, "changelogs/fragments/motd.yml", "minor_changes: [Add the role motd.]\n")
 
 

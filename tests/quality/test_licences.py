@@ -1,4 +1,4 @@
-"""docs/licences.md says under which licence each thing is that the platform installs."""
+"""docs/lookup/glossary.md says under which licence each thing is that the platform installs."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.common import com
 
 from tests.quality.project import CHECKOUT, load_yaml
 
-PAGE = (CHECKOUT / "docs/licences.md").read_text(encoding="utf-8")
+PAGE = (CHECKOUT / "docs/lookup/glossary.md").read_text(encoding="utf-8")
 ROWS = [line.split("|")[1:4] for line in PAGE.splitlines() if line.startswith("| ")][1:]
 
 

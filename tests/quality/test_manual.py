@@ -67,7 +67,7 @@ def test_the_pages_that_messages_name_exist():
     sources = [
         name for name in tracked() if name.startswith(("roles/", "plugins/", "playbooks/", "inventories/", "lab/"))
     ]
-    named = {(name, page) for name in sources for page in re.findall(r"(?<![\w/])docs/[\w-]+\.md", text_of(name))}
+    named = {(name, page) for name in sources for page in re.findall(r"(?<![\w/])docs/[\w/-]+\.md", text_of(name))}
     assert sorted((name, page) for name, page in named if not (CHECKOUT / page).is_file()) == []
 
 

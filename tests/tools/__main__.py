@@ -10,7 +10,7 @@ import signal
 import sys
 import time
 
-from tests.tools import rotation
+from tests.tools import suites
 from tests.tools.run import Run, run_lanes, run_stage, summary
 from tests.tools.stages import STAGES, lanes
 
@@ -23,13 +23,13 @@ def main(arguments: list[str]) -> int:
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
     everything = arguments[0] in ("test", "test-all")
-    suites = rotation.chosen(os.environ) if arguments[0] == "test" else list(rotation.SUITES)
+    chosen = suites.chosen(os.environ) if arguments[0] == "test" else list(suites.SUITES)
     began = time.monotonic()
     run = Run(keep_going=not everything or os.environ.get("KEEP_GOING", "") not in ("", "0"))
     try:
         if everything:
-            print(*(f"Slow suite {name}: {rotation.SUITES[name]}" for name in suites), sep="\n", flush=True)
-            run_lanes(lanes(suites), run)
+            print(*(f"Slow suite {name}: {suites.SUITES[name]}" for name in chosen), sep="\n", flush=True)
+            run_lanes(lanes(chosen), run)
         else:
             run_stage(arguments[0], STAGES[arguments[0]](), run, show=True)
     except KeyboardInterrupt:
@@ -37,7 +37,7 @@ def main(arguments: list[str]) -> int:
         return 130
     finally:
         if everything:
-            print(f"\n{rotation.roles_table()}\n\nSlow suites of this run: {', '.join(suites) or 'none'}")
+            print(f"\n{suites.roles_table()}\n\nSlow suites of this run: {', '.join(chosen) or 'none'}")
         if run.results:
             print(summary(run.results, time.monotonic() - began), flush=True)
     return 1 if any(result.outcome != "passed" for result in run.results) else 0

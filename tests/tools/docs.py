@@ -13,7 +13,7 @@ from typing import Any
 
 import yaml
 
-from tests.tools import port_table, rotation, runbook
+from tests.tools import playbook_list, port_table, runbook, suites
 from tests.tools.run import CHECKOUT, environment
 
 NAMESPACE = "sutazai.platform"
@@ -122,7 +122,7 @@ def example(path: Path) -> list[str]:
         return []
     text = path.read_text(encoding="utf-8").removeprefix("---\n").rstrip()
     inventory = [
-        "An [inventory](../../docs/install.md#create-an-inventory) sets the `platform_` variables for all roles.",
+        "An [inventory](../../docs/start/install.md#create-an-inventory) sets the `platform_` variables for all roles.",
         "",
     ]
     return ["```yaml", text, "```", "", *(inventory if "platform_" in text else [])]
@@ -274,7 +274,7 @@ def index(kinds: dict[str, dict[str, dict[str, Any]]], roles: list[str]) -> str:
 def support_page() -> str:
     """The page with a current table of roles."""
     text = SUPPORT.read_text(encoding="utf-8")
-    return re.sub(r"^\| roles \|.*\n(\|.*\n)+", lambda _: rotation.roles_table() + "\n", text, flags=re.M)
+    return re.sub(r"^\| roles \|.*\n(\|.*\n)+", lambda _: suites.roles_table() + "\n", text, flags=re.M)
 
 
 def pages() -> dict[Path, str]:
@@ -287,6 +287,7 @@ def pages() -> dict[Path, str]:
     found[REFERENCE / "README.md"] = index(kinds, roles)
     found[SUPPORT] = support_page()
     found[port_table.PAGE] = port_table.page()
+    found[playbook_list.PAGE] = playbook_list.page()
     found[runbook.PAGE] = runbook.page()
     # An installed collection has no folder inventories/.
     example = CHECKOUT / "inventories" / "production"

@@ -22,7 +22,7 @@ from dataclasses import dataclass
 from lab import combined, converge, inventory, nodes, settings
 from lab.__main__ import exclusive
 from lab.console import Console
-from tests.tools import rotation
+from tests.tools import suites
 from tests.tools.run import CHECKOUT
 
 HEADING = re.compile(r"^(?:TASK|RUNNING HANDLER) \[(.*?)\] \**$")
@@ -169,7 +169,7 @@ def again() -> list[str]:
     problems = played.problems("the second run", "changed") + ([] if played.changes else ["no host was reached"])
     problems += restarted(before)
     if lab().size == "small":
-        problems += [f"the role {role} was not applied" for role in sorted(rotation.EVERY_RUN - played.roles)]
+        problems += [f"the role {role} was not applied" for role in sorted(suites.EVERY_RUN - played.roles)]
     # Printed, not judged: a wall clock on a shared machine says little about one run. `python -m benchmarks.lab warm` measures it.
     first = first_run_seconds()
     print(f"\nsecond run: {played.seconds:.0f} s; first run: {f'{first:.0f} s' if first else 'not measured'}")

@@ -1,4 +1,4 @@
 ---
-# Hosts that route requests to the agents (docs/fabio.md).
+# Hosts that route requests to the agents (docs/lookup/gateway.md#fabio).
 
 # fabio_version: 1.7.3

@@ -1,5 +1,5 @@
 ---
-# The models that Ollama serves (docs/models.md). celery_inference_model in group_vars/all/request_path.yml selects the workers' model.
+# The models that Ollama serves (docs/run/models.md). celery_inference_model in group_vars/all/request_path.yml selects the workers' model.
 
 # SmolLM2-135M-Instruct (Apache-2.0) is a test model that runs on any CPU in 300 MB. Replace it for real workloads.
 ollama_models:
@@ -12,7 +12,7 @@ ollama_models:
       tokenizer_config.json: 4ec77d44f62efeb38d7e044a1db318f6a939438425312dfa333b8382dbad98df
     quantize: q8_0
     parameters: {temperature: 0}
-  # all-MiniLM-L6-v2 (Apache-2.0) embeds English text for the agents' memory (docs/memory.md).
+  # all-MiniLM-L6-v2 (Apache-2.0) embeds English text for the agents' memory (docs/run/workers.md#agent-memory).
   - name: minilm
     kind: embedding
     url: https://huggingface.co/sentence-transformers/all-MiniLM-L6-v2/resolve/1110a243fdf4706b3f48f1d95db1a4f5529b4d41

@@ -27,7 +27,7 @@
 #     pattern: ^health$
 #     definition: {max-length: 1000, dead-letter-exchange: dead-letters, delivery-limit: 20}
 
-# The role creates the users for the agents, the workers, the autoscaler and Flower (docs/workers.md). This list replaces the default user `application`.
+# The role creates the users for the agents, the workers, the autoscaler and Flower (docs/run/workers.md). This list replaces the default user `application`.
 # rabbitmq_users:
 #   - {name: application, password: "{{ rabbitmq_application_password }}", permissions: [{vhost: /}]}
 #   - {name: reports, password: "{{ vault_reports_password }}", permissions: [{vhost: /, configure: ^$, write: ^$, read: ^reports$}]}

@@ -1,5 +1,5 @@
 ---
-# As production's: docs/workers.md says what Celery's workers need.
+# As production's: docs/run/workers.md says what Celery's workers need.
 rabbitmq_users:
   - name: application
     password: "{{ rabbitmq_application_password }}"

@@ -1,5 +1,5 @@
 ---
-# Hosts that run the AI agent containers (docs/agents.md) and the Celery workers (docs/workers.md).
+# Hosts that run the AI agent containers (docs/run/workers.md) and the Celery workers (docs/run/workers.md).
 
 # One worker pool per priority. Each limit applies to the pool's whole systemd unit.
 # celery_pools:

@@ -1,5 +1,5 @@
 ---
-# The API gateway's consumers, backends and routes (docs/gateway.md).
+# The API gateway's consumers, backends and routes (docs/lookup/gateway.md).
 
 gateway_engine: envoy_gateway # envoy_gateway or kong; the default Kong package needs Debian 12 on x86_64
 gateway_routes:

@@ -1,5 +1,5 @@
 ---
-# HAProxy and the virtual IP address (docs/gateway.md).
+# HAProxy and the virtual IP address (docs/lookup/gateway.md).
 
 # A certificate that clients trust. Its key must be in edge.key, next to it. Defaults to the host's certificate from the internal CA.
 # haproxy_tls_cert_file: /etc/ssl/company/edge.pem

@@ -1,5 +1,5 @@
 ---
-# Logs are at https://victorialogs.service.consul:9428/select/vmui/. Log in as `operator` with prometheus_password (docs/logs.md).
+# Logs are at https://victorialogs.service.consul:9428/select/vmui/. Log in as `operator` with prometheus_password (docs/operate/monitoring.md#search-the-logs).
 
 victorialogs_password: "{{ prometheus_password }}"
 

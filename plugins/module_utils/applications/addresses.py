@@ -62,7 +62,7 @@ def check_search_path(service: Service, place: str, url: SplitResult) -> None:
     if {"schema", "currentSchema", "options"} & set(query) and not is_handled:
         service.warn(
             f"sets a schema or options in its PostgreSQL URL ({place}), which PgBouncer may reject. "
-            "See postgresql.ignore_startup_parameters in docs/application-stores.md."
+            "See postgresql.ignore_startup_parameters in docs/run/stores.md."
         )
 
 

@@ -141,7 +141,7 @@ def load(entry: Mapping[str, Any], inventory: Path, report: Report) -> dict[str,
     if not find_command(os.environ.get("PATH")):
         report.problem(
             "Docker Compose 2 or later is not installed on the controller.",
-            "Install it as docs/compose.md describes. It needs no Docker daemon.",
+            "Install it as docs/lookup/compose.md describes. It needs no Docker daemon.",
         )
         return None
     missing = [

@@ -199,7 +199,9 @@ def collisions(applications: list[dict[str, Any]]) -> list[Problem]:
 def build(entries: Any, platform: Platform) -> tuple[list[dict[str, Any]], list[Problem]]:
     """The plan is valid only if there are no problems. `stores.with_passwords` completes it."""
     if not settings.list_of(settings.mapping)(entries):
-        return [], [Problem("applications is not a list of mappings.", "variable applications", "See docs/compose.md.")]
+        return [], [
+            Problem("applications is not a list of mappings.", "variable applications", "See docs/lookup/compose.md.")
+        ]
     try:
         subnet = ipaddress.IPv4Network(platform.subnet)
     except ValueError:

@@ -108,7 +108,7 @@ def of_bundled_file(bundle: str, file: str, version: str) -> str:
     if entry.get("version") != version:
         raise bundle_file.BundleError(
             f"The bundle {bundle} contains version {entry.get('version')} of {file}, but version {version} is "
-            "required. Rebuild the bundle with playbooks/bundle.yml."
+            "required. Rebuild the bundle with sutazai.platform.bundle."
         )
     return str(entry["sha256"])
 

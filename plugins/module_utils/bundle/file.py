@@ -28,7 +28,7 @@ def read_manifest(bundle: str) -> dict[str, Any]:
             if first is None or first.name != MANIFEST:
                 raise BundleError(
                     f"{bundle} is not a bundle: its first file is not {MANIFEST}. Create a bundle with "
-                    "playbooks/bundle.yml."
+                    "sutazai.platform.bundle."
                 )
             manifest = json.load(archive.extractfile(first))
     except FileNotFoundError as error:
@@ -40,7 +40,7 @@ def read_manifest(bundle: str) -> dict[str, Any]:
     if manifest.get("format") != FORMAT:
         raise BundleError(
             f"{bundle} has format {manifest.get('format')!r}, but this version of the collection reads format "
-            f"{FORMAT}. Rebuild the bundle with playbooks/bundle.yml."
+            f"{FORMAT}. Rebuild the bundle with sutazai.platform.bundle."
         )
     return manifest
 
@@ -56,7 +56,7 @@ def require(bundle: str, path: str) -> dict[str, Any]:
     if entry is None:
         raise BundleError(
             f"{path} is not in the bundle {bundle} (platform_artifact_bundle). The bundle was built for another "
-            "inventory or other versions. Rebuild it with playbooks/bundle.yml, or unset platform_artifact_bundle."
+            "inventory or other versions. Rebuild it with sutazai.platform.bundle, or unset platform_artifact_bundle."
         )
     return entry
 

@@ -96,7 +96,7 @@ def save(server: Server, handle: TextIO) -> dict[str, int]:
 
 def _require_restored(collections: Sequence[dict[str, Any]]) -> None:
     if any(collection["name"] == AWAITING_RESTORE for collection in collections):
-        raise Problem("the shard is waiting for a restore. See docs/memory.md.")
+        raise Problem("the shard is waiting for a restore. See docs/run/workers.md#restore-a-lost-shard.")
 
 
 def _save_collection(server: Server, collection: dict[str, Any], handle: TextIO) -> int:

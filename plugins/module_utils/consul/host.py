@@ -27,7 +27,7 @@ def host_problems(keyring: str, gossip_before: bool, data_directory: str) -> lis
     if keyring == "differs":
         return [
             f"The keyring in {data_directory} does not contain consul_gossip_key. "
-            "If you changed the key in the inventory, run playbooks/rotate_secrets.yml -e rotate_secrets_component=gossip_key. "
+            "If you changed the key in the inventory, run sutazai.platform.rotate_secrets -e rotate_secrets_component=gossip_key. "
             "If the key was changed in the cluster (consul keyring -list), set consul_gossip_key to that key. "
             f"If this host was down during a key rotation, stop consul.service and remove {data_directory}/serf/local.keyring. "
             f"If the data belongs to another Consul cluster, move {data_directory} away."

@@ -50,7 +50,7 @@ def publish(way: Way, given: dict[str, Any]) -> dict[str, Any]:
         subscribed = subscription(new, way)
         if subscribed and set(carried(old, way)) != set(names):
             raise Stopped(
-                f"The publication on {way.publisher} does not match the tables to migrate. Run playbooks/migrate/release.yml."
+                f"The publication on {way.publisher} does not match the tables to migrate. Run sutazai.platform.migrate.release."
             )
         says = set_identities(old, new, names)
         tables = [there[name] for name in names]

@@ -106,7 +106,7 @@ def table_entries(scope: Scope) -> Iterator[Entry]:
         elif scope.old.created_during_migration(table.oid):
             reason = (
                 f"{name} was created during the migration. Add it to migration_postgresql_tables and run "
-                "playbooks/migrate/release.yml. To skip the table instead, add it to migration_postgresql_leave."
+                "sutazai.platform.migrate.release. To skip the table instead, add it to migration_postgresql_leave."
             )
             yield Entry("table", name, "blocking", reason)
         else:

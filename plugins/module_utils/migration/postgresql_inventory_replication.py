@@ -22,7 +22,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.partitions.ranges
 from ansible_collections.sutazai.platform.plugins.module_utils.partitions.session import Session, code_of, driver
 
 UNDEFINED_FUNCTION = "42883"
-RELEASE = "Run playbooks/migrate/release.yml."
+RELEASE = "Run sutazai.platform.migrate.release."
 #: Column lists and row filters exist since PostgreSQL 15.
 PUBLISHED = """
 SELECT prrelid::int8, whole ->> 'prqual' IS NOT NULL, CASE WHEN whole ->> 'prattrs' IS NOT NULL THEN ARRAY(

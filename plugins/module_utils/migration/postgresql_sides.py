@@ -141,7 +141,7 @@ class Way:
     def remedy(self) -> str:
         """What to do when the subscriber can no longer catch up."""
         if self.is_reverse:
-            return "See 'Repair replication' in docs/migration-postgresql.md."
+            return "See 'Repair replication' in docs/migrate/stores.md#postgresql."
         return "Roll back phase 1 and run it again."
 
     @property

@@ -315,7 +315,7 @@ class Switch:
                     if changes := shape_changes(hold, self.shape or {}):
                         raise Stopped(
                             f"A client changed {changes} on {self.now.publisher} after the checks. Nothing was changed. "
-                            "Run playbooks/migrate/release.yml, then run this again."
+                            "Run sutazai.platform.migrate.release, then run this again."
                         )
                     left = limit - (time.monotonic() - began)
                     if not arrived(source, self.now, mark(source), left, 0.003):

@@ -38,7 +38,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.definiti
 
 REHEARSED = 20
 QUIET_SECONDS = 10.0
-RELEASE = "Run playbooks/migrate/release.yml, then run this again."
+RELEASE = "Run sutazai.platform.migrate.release, then run this again."
 
 Found = list[tuple[VirtualHost, Inventory]]
 
@@ -222,7 +222,7 @@ class Move:
     def refuse_after_force(self) -> None:
         if any(each.shovels.is_locked_out() and each.shovels.forward() for each in self.vhosts):
             raise Stopped(
-                "A forced rollback has locked the shovels out of the old broker. Run playbooks/migrate/rollback.yml first."
+                "A forced rollback has locked the shovels out of the old broker. Run sutazai.platform.migrate.rollback first."
             )
 
     def check_shovels(self, found: Found, back: bool) -> None:

@@ -36,7 +36,7 @@ class Fence:
             if not self.given[name]:
                 raise Stopped(
                     f"The variable {self.prefix}_{name} is not set. {self.given['kind'].capitalize()} has no read-only mode, so "
-                    "the migration needs commands that block and admit the clients. See docs/migration-graph-and-vectors.md."
+                    "the migration needs commands that block and admit the clients. See docs/migrate/stores.md#graph-and-vector-stores."
                 )
 
     def _remove_markers(self) -> None:

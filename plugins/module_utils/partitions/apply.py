@@ -114,7 +114,9 @@ def keep(session: Session, given: dict[str, Any], limits: Limits) -> list[str]:
     table = read_table(session, wanted)
     if table.kind != "partitioned":
         raise Refused(
-            [f"{wanted['table']} is {table.kind}, not partitioned. Run playbooks/database.yml to create or convert it"]
+            [
+                f"{wanted['table']} is {table.kind}, not partitioned. Run sutazai.platform.database to create or convert it"
+            ]
         )
     wanted = with_key_type(wanted, table.columns)
     if not any(step.kind in ("create", "move") for step in plan(wanted, table)):

@@ -54,7 +54,7 @@ def problems(
     found = []
     if restoring:
         found.append(
-            "A database restore was started on this host and did not finish. Run playbooks/restore.yml again "
+            "A database restore was started on this host and did not finish. Run sutazai.platform.restore again "
             f"with the same options. To keep the current data instead, delete {RESTORING} and run `systemctl "
             "daemon-reload`."
         )

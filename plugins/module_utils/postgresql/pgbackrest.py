@@ -165,7 +165,7 @@ def problems(found: dict, name: str, now: float, max_age_hours: float) -> list[s
     """What is wrong with the backups, as sentences for a person."""
     if not found["stanza_exists"]:
         return [
-            f"The repository has no stanza {name}. To create the stanza, run playbooks/database.yml while the "
+            f"The repository has no stanza {name}. To create the stanza, run sutazai.platform.database while the "
             "database is running."
         ]
     wrong = [
@@ -180,7 +180,7 @@ def problems(found: dict, name: str, now: float, max_age_hours: float) -> list[s
     if not found["backups"]:
         failed = f" The last attempt failed: {found['last_error']}" if found.get("last_error") else ""
         wrong.append(
-            f"There is no backup yet. To take one, run playbooks/backup.yml -e backup_component=postgresql.{failed}"
+            f"There is no backup yet. To take one, run sutazai.platform.backup -e backup_component=postgresql.{failed}"
         )
     elif max_age_hours and now - found["backups"][-1]["stop"] > max_age_hours * 3600:
         hours = (now - found["backups"][-1]["stop"]) / 3600

@@ -35,13 +35,13 @@ def _mode_problem(inventory: Inventory, host: Host) -> tuple[str, str, bool] | N
         return (
             "The agents accept only requests that a load balancer has signed, but the group load_balancers is empty.",
             f"Add hosts to that group. If your own load balancers sign requests, set {KEYS}. Otherwise, set "
-            f"{MODE} to gateway (docs/gateway.md#your-own-load-balancers).",
+            f"{MODE} to gateway (docs/lookup/gateway.md#your-own-load-balancers).",
             False,
         )
     if mode == "gateway":
         return (
             f"{MODE} is gateway, so any client that reaches Fabio or an agent can claim any tenant.",
-            f"Let the load balancers sign requests and remove {MODE}, or block those ports (docs/firewall.md).",
+            f"Let the load balancers sign requests and remove {MODE}, or block those ports (docs/start/planning.md#firewall).",
             True,
         )
     if mode == "none" and consumers:
@@ -136,7 +136,7 @@ def agent_users(inventory: Inventory) -> list[Problem]:
                     f"The agents have the password of the {SERVERS[group]} user {SHARED_USER}, which has far more "
                     "permissions than they need.",
                     host.where(user, password),
-                    f"Set {user} to agent and {password} to a new secret (docs/upgrades.md#give-the-agents-their-own-users).",
+                    f"Set {user} to agent and {password} to a new secret (docs/operate/upgrades.md#give-the-agents-their-own-users).",
                     warning=True,
                 )
             )
@@ -150,7 +150,7 @@ def firewall(inventory: Inventory) -> list[Problem]:
         Problem(
             "The hosts have no firewall, so internal ports are open to the whole network.",
             "variable firewall_enabled",
-            "Set firewall_enabled: true (see docs/firewall.md), or set it to false if another firewall protects the hosts.",
+            "Set firewall_enabled: true (see docs/start/planning.md#firewall), or set it to false if another firewall protects the hosts.",
             warning=True,
         )
     ]

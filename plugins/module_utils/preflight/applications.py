@@ -30,7 +30,7 @@ def source(inventory: Inventory) -> Host | None:
 
 def plan(inventory: Inventory) -> list[Problem]:
     return inventory.application_problems + [
-        Problem(warning, f"application {application['name']}", "See docs/compose.md.", warning=True)
+        Problem(warning, f"application {application['name']}", "See docs/lookup/compose.md.", warning=True)
         for application in inventory.applications
         for warning in application["warnings"]
     ]

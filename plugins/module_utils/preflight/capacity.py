@@ -104,7 +104,7 @@ def percentages(inventory: Inventory) -> list[Problem]:
                 f"The roles on this host are configured to use {sum(claims.values()):g} % of its memory:{_table(rows)}",
                 host.where(*settings),
                 "Lower these settings, or remove them to use the defaults. The defaults fit into the host's memory "
-                "(docs/sizing.md).",
+                "(docs/start/planning.md).",
                 (host.name,),
             )
         )
@@ -207,7 +207,7 @@ def memory(name: str, plan: Plan, state: State) -> list[Problem]:
         Problem(
             f"{name} has {state['memory_mb']} MB of memory; its roles need {need} MB{parts}",
             f"host {name}, groups {name_list(plan['groups']) or 'all'}",
-            "Add memory, remove the host from some groups, or lower the memory settings (docs/sizing.md). To "
+            "Add memory, remove the host from some groups, or lower the memory settings (docs/start/planning.md). To "
             "override the estimate, set preflight_memory_needs_mb (MB for each role) or "
             "preflight_memory_required_mb (MB for the whole host).",
         )
@@ -264,7 +264,7 @@ def agents(plans: Mapping[str, Plan], states: Mapping[str, State]) -> list[Probl
         }
     )
     where = "variables agent_replicas, agent_reservation_cpus, agent_reservation_memory_bytes"
-    remedy = "Lower agent_replicas or the reservations, or add hosts to the group agents (docs/sizing.md)."
+    remedy = "Lower agent_replicas or the reservations, or add hosts to the group agents (docs/start/planning.md)."
     if total < replicas + surge:
         # Swarm starts them if they fit into the whole hosts. That is tolerated unless it takes memory from a data store.
         tolerated = sum(

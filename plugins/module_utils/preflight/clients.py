@@ -37,7 +37,7 @@ def inference_url(inventory: Inventory) -> list[Problem]:
     remedy = (
         "Remove celery_inference_url to use the hosts of the group ollama."
         if inventory.members("ollama")
-        else "Add hosts to the group ollama, or set celery_inference_url to your model server (docs/models.md)."
+        else "Add hosts to the group ollama, or set celery_inference_url to your model server (docs/run/models.md)."
     )
     return [
         Problem(

@@ -63,7 +63,7 @@ def shared_disks(name: str, plan: dict[str, Any], state: dict[str, Any]) -> list
             + ", ".join(f"{role} {mb} MB" for role, mb in roles.items())
             + (". The figure for jaeger assumes one trace per second." if "jaeger" in roles else "."),
             f"host {name}",
-            "Lower the retention of these roles, or move a data directory to another disk (docs/sizing.md).",
+            "Lower the retention of these roles, or move a data directory to another disk (docs/start/planning.md).",
             warning=True,
         )
         for (_device, size), roles in by_device.items()
@@ -91,7 +91,7 @@ def disk(name: str, plan: dict[str, Any], state: dict[str, Any]) -> list[Problem
                 f"{name} has {free} MB free in {directory}; at least {needed} MB are required"
                 + (f", including {parts}." if parts else "."),
                 f"host {name}",
-                f"Free or add disk space (docs/sizing.md), or lower {SETTING}.",
+                f"Free or add disk space (docs/start/planning.md), or lower {SETTING}.",
             )
         )
     return problems

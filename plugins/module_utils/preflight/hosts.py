@@ -161,7 +161,7 @@ def rabbitmq(name: str, plan: Plan, state: State) -> list[Problem]:
                     f"{name_list(strangers)}.",
                     where,
                     f"{ADOPT}. To remove these nodes from this cluster, add their hosts to the group "
-                    "rabbitmq_removed and run playbooks/scale.yml.",
+                    "rabbitmq_removed and run sutazai.platform.scale.",
                 )
             )
         elif nodes and expect["node"] not in nodes:
@@ -201,7 +201,7 @@ def redis(name: str, plan: Plan, state: State) -> list[Problem]:
                 f"{name_list(strangers)}.",
                 where,
                 f"{ADOPT}. To remove these nodes from this cluster, add their hosts to the group redis_removed and "
-                "run playbooks/scale.yml.",
+                "run sutazai.platform.scale.",
             )
         ]
     runs = "cluster" if found["cluster"] else "sentinel" if found.get("replication") else ""

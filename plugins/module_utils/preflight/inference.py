@@ -63,7 +63,11 @@ def _llama_server_mismatch(worker: Host, servers: list[Host]) -> tuple[str, str,
     served = sorted({str(name) for host in servers if (name := host.get("llama_server_model"))})
     if not servers:
         what = f"celery_inference_url names {LLAMA_SERVER}, but the group llama_server has no hosts."
-        return "celery_inference_url", what, "Add hosts to the group llama_server (docs/llama-server.md)."
+        return (
+            "celery_inference_url",
+            what,
+            "Add hosts to the group llama_server (docs/run/models.md#use-llama-server).",
+        )
     if backend == "http":
         what = "celery_inference_backend is http, which is Ollama's API, but celery_inference_url names llama-server."
         return "celery_inference_backend", what, "Set celery_inference_backend to openai."

@@ -12,7 +12,7 @@ from .model import Host, Inventory, is_address
 
 BUILT_IN_GROUPS = ("all", "ungrouped")
 ADDRESS_VARIABLE = re.compile(r"^(ansible_host|ansible_ssh_host|platform_address|.*_address|.*_index)$")
-#: What is moved from, one group for each component (docs/migration.md).
+#: What is moved from, one group for each component (docs/migrate/procedure.md).
 LEGACY_GROUPS = (
     "legacy_postgresql",
     "legacy_pgbouncer",
@@ -147,7 +147,7 @@ def graph_database(inventory: Inventory) -> list[Problem]:
         what = f"Neo4j runs on one host ({hosts[0].name}), which is a single point of failure."
         remedy = (
             "Copy its backups off the host. With Community Edition, you can also add a second host to the group as a "
-            "standby (docs/neo4j.md)."
+            "standby (docs/lookup/optional-components.md#neo4j)."
         )
         return [Problem(what, where, remedy, (hosts[0].name,), warning=True)]
     if hosts:
@@ -174,7 +174,7 @@ def legacy_hosts(inventory: Inventory) -> list[Problem]:
             "new platform.",
             inventory.group_where(found[0]),
             "Remove the legacy inventory's -i option from this command. Pass it only to the migration playbooks "
-            "(docs/migration.md).",
+            "(docs/migrate/procedure.md).",
         )
     ]
 
@@ -213,7 +213,7 @@ def removed_servers(inventory: Inventory) -> list[Problem]:
                     "Consul agent.",
                     inventory.group_where("consul_servers_removed"),
                     f"Remove the host from {name_list(others)} first. To convert the server to a Consul client: (1) "
-                    "List the host only in consul_servers_removed. (2) Run playbooks/scale_discovery.yml. (3) Move "
+                    "List the host only in consul_servers_removed. (2) Run sutazai.platform.scale_discovery. (3) Move "
                     "the host to its other groups. (4) Run site.yml.",
                     (host.name,),
                 )

@@ -227,7 +227,10 @@ def own_settings(inventory: Inventory) -> list[Problem]:
                 what = f"{name} is {str(value)!r}, but must be a {wanted}."
                 problems.append(
                     Problem(
-                        what, host.where(name), f"Set a {wanted}. See the settings in docs/preflight.md.", (host.name,)
+                        what,
+                        host.where(name),
+                        f"Set a {wanted}. See the settings in docs/start/install.md#preflight-checks.",
+                        (host.name,),
                     )
                 )
     return problems

@@ -550,14 +550,14 @@ def _about_callers(inventory: Inventory, consumers: Any) -> tuple[str, str] | No
         return (
             "gateway_routes has no consumers, so authentication is off: any client that reaches the gateways can "
             "submit tasks for any tenant.",
-            "Add consumers to gateway_routes to require API keys (docs/gateway.md).",
+            "Add consumers to gateway_routes to require API keys (docs/run/routes.md#api-keys).",
         )
     if consumers and not inventory.members("load_balancers"):
         return (
             "gateway_routes has consumers, but the group load_balancers is empty. The gateways check the SHA-256 "
             "digest of each API key, and a load balancer must compute that digest.",
             "Add two hosts to the group load_balancers. Alternatively, configure your own load balancer to send the "
-            "digest in the header X-Key-Digest, as lower-case hexadecimal (docs/gateway.md#your-own-load-balancers).",
+            "digest in the header X-Key-Digest, as lower-case hexadecimal (docs/lookup/gateway.md#your-own-load-balancers).",
         )
     return None
 
@@ -575,7 +575,7 @@ def gateway_table(inventory: Inventory) -> list[Problem]:
                 Problem(
                     "gateway_routes isn't set, so the gateways would have no routes.",
                     host.where("gateway_routes"),
-                    "Set it for the group gateways (docs/gateway.md).",
+                    "Set it for the group gateways (docs/lookup/gateway.md).",
                     (host.name,),
                 )
             )
@@ -631,7 +631,7 @@ def scaling_rules(inventory: Inventory) -> list[Problem]:
                 Problem(
                     what,
                     host.where("autoscaler_rules"),
-                    "Correct the rule (docs/workers.md).",
+                    "Correct the rule (docs/run/workers.md).",
                     (host.name,),
                 )
                 for what in wrong.problems
@@ -660,7 +660,7 @@ def worker_rules(inventory: Inventory) -> list[Problem]:
     for host in inventory.hosts.values():
         if "autoscaler" not in host.roles or variable not in host.values:
             continue
-        remedy = "Correct the rule (docs/workers.md)."
+        remedy = "Correct the rule (docs/run/workers.md)."
         try:
             rules = parse_worker_rules(host.get(variable), variable)
         except WrongRules as wrong:
@@ -792,7 +792,7 @@ def agent_image(inventory: Inventory) -> list[Problem]:
                 Problem(
                     f"agent_image refers to {name} in {registry}, but registry_images doesn't list that image.",
                     host.where("agent_image"),
-                    f"Add the image to registry_images{f', or use {meant}' if meant else ''} (docs/agents.md).",
+                    f"Add the image to registry_images{f', or use {meant}' if meant else ''} (docs/run/workers.md).",
                     (host.name,),
                 )
             )

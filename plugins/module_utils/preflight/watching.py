@@ -42,7 +42,7 @@ def no_receiver(inventory: Inventory) -> list[Problem]:
         Problem(
             f"alertmanager_receivers is empty. No operator is notified of {alerts}; only the status page shows them.",
             hosts[0].where("alertmanager_receivers"),
-            "Add a receiver in group_vars/monitoring.yml (docs/monitoring.md).",
+            "Add a receiver in group_vars/monitoring.yml (docs/operate/monitoring.md).",
             warning=True,
         )
     ]
@@ -56,7 +56,7 @@ def no_dead_mans_switch(inventory: Inventory) -> list[Problem]:
         Problem(
             "alertmanager_watchdog is empty. If the monitoring or a receiver fails, no notification reports that.",
             hosts[0].where("alertmanager_watchdog"),
-            "Set it to an external dead man's switch (docs/monitoring.md).",
+            "Set it to an external dead man's switch (docs/operate/monitoring.md).",
             warning=True,
         )
     ]
@@ -89,7 +89,7 @@ def probe_key(inventory: Inventory) -> list[Problem]:
             if key
             else "prometheus_probe_key is empty, so the probe of the API tests only the load balancers.",
             host.where("prometheus_probe_key"),
-            "Add a consumer for the probe (docs/monitoring.md#the-probe).",
+            "Add a consumer for the probe (docs/operate/monitoring.md#the-probe).",
             warning=not key,
         )
     ]

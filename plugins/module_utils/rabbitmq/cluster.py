@@ -104,7 +104,7 @@ def cluster_problems(
         problems.append(
             f"{_list(foreign)} {_is(foreign)} in the cluster but not in {registered}. To keep the node, add the host "
             "to the group rabbitmq. To remove the node instead, add the host to the group rabbitmq_removed and run "
-            "playbooks/scale.yml"
+            "sutazai.platform.scale"
         )
     for node, others in sorted(snapshot.partitions.items()):
         problems.append(f"{node} is partitioned from {_list(others)}")
@@ -124,7 +124,7 @@ def cluster_warnings(snapshot: Snapshot, leaving: list[str] | None = None) -> li
     if staying_on:
         warnings.append(
             f"{_list(staying_on)} {_is(staying_on)} listed for removal but still in the cluster. Run "
-            "playbooks/scale.yml"
+            "sutazai.platform.scale"
         )
     versions = sorted(set(snapshot.versions.values()))
     if len(versions) > 1:
@@ -198,7 +198,7 @@ def queue_problems(summary: dict[str, Any], shown: int = 3) -> list[str]:
     if short:
         named = ", ".join(f"{each['queue']} has {len(each['members'])} of {each['wanted']}" for each in short[:shown])
         problems.append(
-            f"{_count(short, 'quorum queue')} with too few members: {named}. Run playbooks/messaging.yml to add members"
+            f"{_count(short, 'quorum queue')} with too few members: {named}. Run sutazai.platform.messaging to add members"
         )
     if offline:
         named = ", ".join(f"{each['queue']} on {_list(each['offline'])}" for each in offline[:shown])

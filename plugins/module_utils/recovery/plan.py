@@ -67,7 +67,7 @@ def _check_qdrant(members: Sequence[str], lost: Sequence[str]) -> None:
     if 0 < len(set(members) - set(lost)) <= len(members) // 2:
         raise RecoveryError(
             "Qdrant has lost its majority, which this playbook cannot restore. Empty the inventory group qdrant to "
-            "recover the other components; see docs/disaster-recovery.md#qdrant."
+            "recover the other components; see docs/incidents/recovery.md#qdrant."
         )
 
 
@@ -84,7 +84,9 @@ def _plan(group: str, found: Mapping[str, Facts], lost: Sequence[str], groups: G
     if not survivors and group in INDEPENDENT:
         return Plan("No member survived, so a new cluster is created.", ["ALL its data. Restore a backup afterwards."])
     if not survivors:
-        raise RecoveryError("No member survived. Rebuild the platform from its backups; see docs/disaster-recovery.md.")
+        raise RecoveryError(
+            "No member survived. Rebuild the platform from its backups; see docs/incidents/recovery.md."
+        )
     for name, facts in survivors.items():
         if "error" in facts:
             raise RecoveryError(f"Cannot read the state of {name}: {facts['error']}")

@@ -72,7 +72,7 @@ def next_step(nodes: list[Node], world: World, goal: Goal) -> Step:
             return _leave(nodes, world, goal, head)
         names = ", ".join(still_members(nodes, world, goal))
         warning = (
-            f"{names} is listed for removal but is still a member, and keeps its role until playbooks/scale.yml "
+            f"{names} is listed for removal but is still a member, and keeps its role until sutazai.platform.scale "
             "removes it."
         )
         return Step("done", warnings=(warning,))

@@ -293,7 +293,7 @@ def assess(
     if half:
         problems.append(
             f"{len(half)} slots are partly migrated (the first is {half[0]}). If the migration was interrupted, "
-            "run playbooks/scale.yml to resume it."
+            "run sutazai.platform.scale to resume it."
         )
     if served < SLOTS:
         problems.append(f"{SLOTS - served} of {SLOTS} slots are not served by any reachable node.")

@@ -75,7 +75,7 @@ def next_step(nodes: list[Node], planned: Layout, seen: dict[str, Observation], 
         names = ", ".join(sorted(set(leaving.ids.values())))
         warning = (
             f"{names} is listed for removal but is still a member. All nodes keep their roles and slots until "
-            "playbooks/scale.yml removes it."
+            "sutazai.platform.scale removes it."
         )
         return Step("done", warnings=(*leaving.warnings, warning))
     resizing = scaling(nodes, everyone, goal, len(planned.slots))

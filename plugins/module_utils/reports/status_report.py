@@ -1,5 +1,5 @@
 # Apache License 2.0 (see LICENSE)
-"""The rows of playbooks/status.yml from what hosts say of themselves. Pure.
+"""The rows of sutazai.platform.status from what hosts say of themselves. Pure.
 
 Of a cluster one host that answers speaks for all. Where hosts know nothing of each other, each is asked, and each counts.
 """

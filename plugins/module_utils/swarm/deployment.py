@@ -104,10 +104,10 @@ class Deployment:
         key = prepared.label(self.name)
         if addresses and not ids and not self.check_mode:
             raise ServiceError(
-                f"No ready Swarm node has one of the addresses {', '.join(addresses)}. Run playbooks/agents.yml."
+                f"No ready Swarm node has one of the addresses {', '.join(addresses)}. Run sutazai.platform.agents."
             )
         if not addresses and not any(key in node.labels for node in members):
-            raise ServiceError(f"No node is prepared for {self.name}. Run playbooks/applications.yml without tags.")
+            raise ServiceError(f"No node is prepared for {self.name}. Run sutazai.platform.applications without tags.")
         return [
             {**node, "Spec": {**node["Spec"], "Labels": {**_labels(node), key: "true"}}} if node["ID"] in ids else node
             for node in self.cluster.nodes

@@ -107,7 +107,7 @@ def choose(
             places = ", ".join(f"{volume} on {hostname(node)}" for volume in group for node in held.get(volume, []))
             raise PinError(
                 f"Services of {application} need these volumes on one node: {places}. Move the data and the node labels "
-                f"{label(application)}* to one node, as docs/application-operations.md describes."
+                f"{label(application)}* to one node, as docs/run/deploy.md describes."
             )
         if not ids:
             services = [service for service, volumes in users if set(volumes) & set(group)]

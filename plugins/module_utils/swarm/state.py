@@ -216,7 +216,7 @@ def problems(nodes: list[Node], wanted: list[Wanted]) -> list[str]:
         node = _matching(nodes, member)
         if node is None:
             found.append(
-                f"{member.hostname} ({member.address}) is not a Swarm node. Run playbooks/agents.yml to join the host."
+                f"{member.hostname} ({member.address}) is not a Swarm node. Run sutazai.platform.agents to join the host."
             )
         elif node.state != "ready":
             found.append(f"{member.hostname} is {node.state}. Check that the host is up and docker.service is running.")

@@ -257,7 +257,7 @@ argument_specs:
         type: dict
         default: "{{ {'tag': 'sutazai-agent'} if agent_log_driver == 'journald' else {} }}"
       agent_max_body_bytes:
-        description: Maximum size of a request body or gRPC message, in bytes. HAProxy has its own limit; see C(docs/limits.md).
+        description: Maximum size of a request body or gRPC message, in bytes. HAProxy has its own limit; see C(docs/run/workers.md#request-limits).
         type: int
         default: 1048576
       agent_max_json_values:
@@ -309,7 +309,7 @@ argument_specs:
         type: int
         default: 256
       agent_consumer_limits:
-        description: Limits of API consumers, over all agents. A consumer without an entry has none. See C(docs/usage.md).
+        description: Limits of API consumers, over all agents. A consumer without an entry has none. See C(docs/run/routes.md#see-the-token-usage).
         type: list
         elements: dict
         default: []
@@ -452,7 +452,7 @@ argument_specs:
     options:
       <<: *options
       agent_rotate_stores: &agent_rotate_stores
-        description: The stores whose passwords are rotated. The agents keep their other passwords. Set by C(playbooks/rotate_secrets.yml).
+        description: The stores whose passwords are rotated. The agents keep their other passwords. Set by C(sutazai.platform.rotate_secrets).
         type: list
         elements: str
         choices: [rabbitmq, redis, postgresql]

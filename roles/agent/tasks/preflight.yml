@@ -39,7 +39,7 @@
     - holds: "{{ not __agent_signed or groups['load_balancers'] | default([]) | length > 0 or platform_identity_keys is defined }}"
       otherwise: >-
         agent_identity_mode is signed, but the group load_balancers is empty, so the agents would reject every request. If your own load balancers sign
-        requests, set platform_identity_keys. Otherwise, set agent_identity_mode to gateway (docs/gateway.md#your-own-load-balancers).
+        requests, set platform_identity_keys. Otherwise, set agent_identity_mode to gateway (docs/lookup/gateway.md#your-own-load-balancers).
     - holds: "{{ agent_limit_processes | int == 0 or agent_limit_processes | int >= 64 }}"
       otherwise: agent_limit_processes is {{ agent_limit_processes }}, but each thread of an agent counts. Set it to at least 64, or to 0 for no limit.
     - holds: "{{ __agent_limit_errors | length == 0 }}"

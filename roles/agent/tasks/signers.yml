@@ -18,7 +18,7 @@
     that: __agent_rejected_signers | length == 0
     fail_msg: >-
       The agents were not changed, because they would reject every request from {{ __agent_rejected_signers | join(', ') }}. These load balancers do not
-      sign requests, or use a key that the agents would lack. If you are upgrading or enabling authentication, run playbooks/gateway.yml without --limit
+      sign requests, or use a key that the agents would lack. If you are upgrading or enabling authentication, run sutazai.platform.gateway without --limit
       first. Otherwise, add their key to platform_identity_keys, or copy identity.keys from the controller that deployed them
-      (docs/gateway.md#signed-identity).
+      (docs/lookup/gateway.md#signed-identity).
     quiet: true

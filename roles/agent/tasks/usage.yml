@@ -12,7 +12,7 @@
     - holds: "{{ stop_model is undefined or stop_model | string in __agent_reported_models }}"
       otherwise: "stop_model must be one of: {{ __agent_reported_models | join(', ') }}."
     - holds: "{{ __agent_reachable_worker | length > 0 }}"
-      otherwise: No reachable host in the group agents has the command sutazai-usage. Start a host, or run playbooks/workers.yml.
+      otherwise: No reachable host in the group agents has the command sutazai-usage. Start a host, or run sutazai.platform.workers.
   loop_control:
     label: "{{ 'passed' if item.holds else item.otherwise | truncate(60) }}"
   when: not item.holds

@@ -214,7 +214,7 @@ __agent_identity_probe: >-
   os.access(os.path.dirname(done), os.W_OK) and open(done, 'a').close()
 __agent_old_image_hint: >-
   If the new containers are unhealthy, agent_image may be too old to check identities (agent_identity_mode is {{ agent_identity_mode }}). Use a current
-  image, or set agent_identity_mode to none to run the old image without that protection (docs/agents.md#roll-back-an-agent-release).
+  image, or set agent_identity_mode to none to run the old image without that protection (docs/run/workers.md#roll-back-an-agent-release).
 # The first answer counts as running, so the interval is also how soon a new agent is used. Python's own client takes longer to load than to ask.
 __agent_healthcheck:
   test:

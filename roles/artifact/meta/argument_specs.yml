@@ -42,7 +42,7 @@ argument_specs:
         description: Base URL of a mirror that serves artifacts by file name. Empty means none. Defaults to C(platform_artifact_mirror).
       artifact_bundle: &artifact_bundle
         type: str
-        description: Path on the controller of a bundle created by C(playbooks/bundle.yml). Empty means none. Defaults to C(platform_artifact_bundle).
+        description: Path on the controller of a bundle created by C(sutazai.platform.bundle). Empty means none. Defaults to C(platform_artifact_bundle).
       artifact_directory:
         type: str
         description: Directory on the controller that is searched for the file first. Empty means none. Defaults to C(platform_artifact_directory).

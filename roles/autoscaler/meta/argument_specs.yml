@@ -91,11 +91,11 @@ argument_specs:
         no_log: true
         default: "{{ platform_consul_management_token }}"
       autoscaler_reissue_token_before:
-        description: Replace the Consul ACL token if it was created before this Unix timestamp. C(playbooks/rotate_secrets.yml) sets this option.
+        description: Replace the Consul ACL token if it was created before this Unix timestamp. C(sutazai.platform.rotate_secrets) sets this option.
         type: int
         default: "{{ platform_consul_reissue_tokens_before | default(0) }}"
       autoscaler_retire_former_token:
-        description: Whether to delete the old ACL token after a new token has replaced it. C(playbooks/rotate_secrets.yml) sets this option in its last step.
+        description: Whether to delete the old ACL token after a new token has replaced it. C(sutazai.platform.rotate_secrets) sets it in its last step.
         type: bool
         default: "{{ platform_consul_retire_former_tokens | default(false) }}"
       autoscaler_rabbitmq_urls:
@@ -170,7 +170,7 @@ argument_specs:
   rotate_token:
     short_description: Rotate the autoscaler's Consul ACL token on this node
     description: >-
-      Rotates the autoscaler's Consul ACL token on this node. Used by C(playbooks/rotate_secrets.yml), on one host at a time. Installs the new token
+      Rotates the autoscaler's Consul ACL token on this node. Used by C(sutazai.platform.rotate_secrets), on one host at a time. Installs the new token
       without a restart, and skips hosts that have no autoscaler.
     options: *options
   retire:

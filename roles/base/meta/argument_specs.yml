@@ -21,7 +21,7 @@ argument_specs:
         default: 86400
       base_package_bundle:
         description: >-
-          Offline bundle to install packages from, as a path on the controller. C(playbooks/bundle.yml) creates the bundle. If empty, apt uses the
+          Offline bundle to install packages from, as a path on the controller. C(sutazai.platform.bundle) creates the bundle. If empty, apt uses the
           host's own sources, even if the host used a bundle before.
         type: str
         default: "{{ platform_artifact_bundle | default('') }}"

@@ -20,11 +20,11 @@
     - holds: "{{ __celery_forgotten_shards | length == 0 }}"
       otherwise: >-
         Nothing was changed. These Chroma shards are no longer in the inventory but may still hold agent memory: {{ __celery_forgotten_shards | join(', ') }}.
-        Add the hosts to the group chroma_removed and run playbooks/scale_memory.yml to move their collections. Then remove the hosts from the inventory.
+        Add the hosts to the group chroma_removed and run sutazai.platform.scale_memory to move their collections. Then remove the hosts from the inventory.
     - holds: "{{ celery_memory_abandon | bool or not __celery_hides_memory }}"
       otherwise: >-
         celery_memory_store is {{ celery_memory_store }}, but the workers use {{ __celery_former_store }}, so agents would no longer find their passages.
-        {{ 'Set it to chroma_to_postgresql and run move_memory.yml (docs/memory.md).' if __celery_former_store == 'chroma'
+        {{ 'Set it to chroma_to_postgresql and run move_memory.yml (docs/run/workers.md).' if __celery_former_store == 'chroma'
         else 'Set it back to ' ~ __celery_former_store ~ '.' }} To give up the passages, run once with -e celery_memory_abandon=true.
   loop_control:
     label: "{{ 'passed' if item.holds else item.otherwise | truncate(60) }}"

@@ -1,5 +1,5 @@
 ---
-# The filter celery_plan rejects invalid queues, routes and pools here. playbooks/preflight.yml reports them before any host is changed.
+# The filter celery_plan rejects invalid queues, routes and pools here. sutazai.platform.preflight reports them before any host is changed.
 - name: Fail if a variable of the celery role is invalid
   ansible.builtin.assert:
     that: item.holds

@@ -5,7 +5,7 @@ argument_specs:
     description:
       - >-
         Installs Chroma, the vector database that stores agent memory. Each host of the group is a shard. An agent's memory is stored on one shard,
-        which workers select by hashing the collection name. After you add a shard, run C(playbooks/scale_memory.yml) to rebalance.
+        which workers select by hashing the collection name. After you add a shard, run C(sutazai.platform.scale_memory) to rebalance.
       - Chroma has no TLS and no authentication, so it listens only on C(127.0.0.1). An authenticating proxy (the C(guard) role) admits only platform
         hosts. The proxy allows the collection API and blocks the database and tenant APIs.
       - Only the Rust server (C(chroma run)) is installed. The package's Python server is left out, because it allows remote code execution.
@@ -135,7 +135,7 @@ argument_specs:
     short_description: Check the age of this host's newest backup
     options:
       chroma_backup_max_age_hours:
-        description: Maximum age of the newest backup, in hours. C(playbooks/status.yml) reports an older backup as a problem.
+        description: Maximum age of the newest backup, in hours. C(sutazai.platform.status) reports an older backup as a problem.
         type: int
         default: 26
   restore:

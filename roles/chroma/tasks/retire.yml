@@ -21,7 +21,7 @@
         that: __chroma_count.json | int == 0
         quiet: true
         fail_msg: >-
-          Chroma was not stopped, because {{ inventory_hostname }} still has {{ __chroma_count.json }} collections. Run playbooks/scale_memory.yml to
+          Chroma was not stopped, because {{ inventory_hostname }} still has {{ __chroma_count.json }} collections. Run sutazai.platform.scale_memory to
           move them to the other shards.
       when: not ansible_check_mode # they would have been moved by now
 

@@ -34,8 +34,8 @@ __chroma_lost_file: "{{ chroma_data_directory }}/lost"
 __chroma_marker: sutazai.awaiting-restore
 __chroma_marker_url: "{{ __chroma_local_url }}{{ __chroma_collections }}/{{ __chroma_marker }}"
 __chroma_needs_restore: >-
-  The Chroma shard {{ inventory_hostname }} is unavailable until its backup is restored (docs/memory.md). To give up its passages, run
-  playbooks/memory.yml once with -e chroma_accept_data_loss=true.
+  The Chroma shard {{ inventory_hostname }} is unavailable until its backup is restored (docs/run/workers.md#restore-a-lost-shard). To give up its passages, run
+  sutazai.platform.memory once with -e chroma_accept_data_loss=true.
 # Collections and what is in them. Whoever is let in can't make or remove databases and tenants.
 __chroma_rules:
   - {path: "{{ __chroma_collections }}", port: "{{ __chroma_local_port }}", hosts: true, host_groups: "{{ chroma_client_groups }}"}

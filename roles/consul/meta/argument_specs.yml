@@ -8,7 +8,7 @@ argument_specs:
         tokens for each agent. Servers and clients can be set up in the same play.
       - >-
         The role does not restart a running agent. If a changed setting or version needs a restart, the role reports it, and
-        C(playbooks/discovery.yml) performs a rolling restart, with the leader last.
+        C(sutazai.platform.discovery) performs a rolling restart, with the leader last.
       - >-
         An agent does not leave the cluster when it restarts. Sessions, such as the one that holds Patroni's leader key, survive if their TTL is
         longer than the restart, which takes a few seconds.
@@ -47,7 +47,7 @@ argument_specs:
       consul_removed_servers: &consul_removed_servers
         description: >-
           Servers to remove from the cluster, and servers that were already removed. These hosts must not be in the group C(consul_servers).
-          C(playbooks/scale_discovery.yml) removes them.
+          C(sutazai.platform.scale_discovery) removes them.
         type: list
         elements: str
         default: "{{ groups['consul_servers_removed'] | default([]) }}"
@@ -66,7 +66,7 @@ argument_specs:
       consul_gossip_key: &consul_gossip_key
         description: >-
           Gossip encryption key, as 32 Base64-encoded bytes (C(consul keygen)). An agent ignores this key once it has a keyring. To change the key of
-          a running cluster, run C(playbooks/rotate_secrets.yml).
+          a running cluster, run C(sutazai.platform.rotate_secrets).
         type: str
         required: true
         no_log: true
@@ -158,11 +158,11 @@ argument_specs:
         elements: str
         default: []
       consul_reissue_tokens_before: &consul_reissue_tokens_before
-        description: Replace agent tokens that were created before this Unix timestamp. Set by C(playbooks/rotate_secrets.yml).
+        description: Replace agent tokens that were created before this Unix timestamp. Set by C(sutazai.platform.rotate_secrets).
         type: int
         default: "{{ platform_consul_reissue_tokens_before | default(0) }}"
       consul_retire_former_tokens: &consul_retire_former_tokens
-        description: Whether to delete old tokens that have been replaced. C(playbooks/rotate_secrets.yml) enables this in its last step.
+        description: Whether to delete old tokens that have been replaced. C(sutazai.platform.rotate_secrets) enables this in its last step.
         type: bool
         default: "{{ platform_consul_retire_former_tokens | default(false) }}"
       consul_restart_alone:
@@ -174,7 +174,7 @@ argument_specs:
       consul_replacing: &consul_replacing
         description: >-
           Whether C(scale_in) runs as part of replacing a failed server with a new machine. The old server must be down. Set by
-          C(playbooks/replace_host.yml).
+          C(sutazai.platform.replace_host).
         type: bool
         default: false
       consul_wait_seconds: &consul_wait_seconds
@@ -318,14 +318,14 @@ argument_specs:
     short_description: Report the age of the latest snapshot on this host
     options:
       consul_backup_max_age_hours:
-        description: Maximum age of the latest snapshot, in hours. C(playbooks/status.yml) reports an older snapshot as a problem.
+        description: Maximum age of the latest snapshot, in hours. C(sutazai.platform.status) reports an older snapshot as a problem.
         type: int
         default: 3
   restore:
     short_description: Restore the cluster state from a snapshot
     description:
       - >-
-        Restores the cluster state from a snapshot. Run on the servers. The restore also replaces all ACL tokens, so C(playbooks/restore.yml)
+        Restores the cluster state from a snapshot. Run on the servers. The restore also replaces all ACL tokens, so C(sutazai.platform.restore)
         distributes tokens to all agents afterwards.
       - Fails if the cluster contains keys or configuration entries, unless O(consul_restore_replace_data=true). It is safe to repeat a restore.
     options:

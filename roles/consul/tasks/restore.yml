@@ -1,5 +1,5 @@
 ---
-# On the servers. The whole state is exchanged for the snapshot's, tokens included: playbooks/restore.yml gives agents theirs again.
+# On the servers. The whole state is exchanged for the snapshot's, tokens included: sutazai.platform.restore gives agents theirs again.
 - name: List the Consul snapshots on this server
   sutazai.platform.backup_files_info:
     component: consul

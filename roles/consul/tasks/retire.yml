@@ -11,7 +11,7 @@
 - name: Fail if this host is still a Consul cluster member
   ansible.builtin.assert:
     that: __consul_node not in __consul_leaving.leaving | map(attribute='name')
-    fail_msg: "{{ inventory_hostname }} is still a member of the Consul cluster. Run playbooks/scale_discovery.yml to remove it."
+    fail_msg: "{{ inventory_hostname }} is still a member of the Consul cluster. Run sutazai.platform.scale_discovery to remove it."
     quiet: true
   when: not ansible_check_mode # it would have left by now
 

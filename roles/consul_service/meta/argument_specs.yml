@@ -70,11 +70,11 @@ argument_specs:
         no_log: true
         default: "{{ platform_consul_management_token }}"
       consul_service_reissue_tokens_before:
-        description: Replace the Consul ACL token if it was created before this Unix timestamp. Set by C(playbooks/rotate_secrets.yml).
+        description: Replace the Consul ACL token if it was created before this Unix timestamp. Set by C(sutazai.platform.rotate_secrets).
         type: int
         default: "{{ platform_consul_reissue_tokens_before | default(0) }}"
       consul_service_retire_former_tokens:
-        description: Whether to delete old tokens that have been replaced. C(playbooks/rotate_secrets.yml) enables this in its last step.
+        description: Whether to delete old tokens that have been replaced. C(sutazai.platform.rotate_secrets) enables this in its last step.
         type: bool
         default: "{{ platform_consul_retire_former_tokens | default(false) }}"
       consul_service_wait_seconds: &consul_service_wait_seconds

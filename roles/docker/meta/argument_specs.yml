@@ -5,7 +5,7 @@ argument_specs:
     description:
       - Installs Debian's Docker packages and configures the daemon before its first start.
       - The role never restarts a running daemon, because a restart stops the host's containers. After a configuration change it reports a pending
-        restart, and C(playbooks/agents.yml) restarts the daemons one host at a time.
+        restart, and C(sutazai.platform.agents) restarts the daemons one host at a time.
       - C(live-restore) is disabled, because it is incompatible with Swarm mode.
     options:
       docker_data_directory:

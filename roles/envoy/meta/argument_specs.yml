@@ -148,6 +148,6 @@ argument_specs:
   rotate_token:
     short_description: Rotate the Consul ACL tokens of the services and their sidecars
     description: >-
-      Rotates the Consul ACL tokens of the services and their sidecars. Run on one host at a time. Used by C(playbooks/rotate_secrets.yml). Creates
+      Rotates the Consul ACL tokens of the services and their sidecars. Run on one host at a time. Used by C(sutazai.platform.rotate_secrets). Creates
       the new tokens and restarts the sidecars, because a sidecar reads its token only at startup.
     options: *options

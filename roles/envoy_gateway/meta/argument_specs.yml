@@ -29,7 +29,7 @@ argument_specs:
         type: str
         default: envoy/_bin/envoy
       envoy_gateway_routes:
-        description: Routing table with upstreams, services and routes. See C(docs/gateway.md).
+        description: Routing table with upstreams, services and routes. See C(docs/lookup/gateway.md).
         type: dict
         default: "{{ gateway_routes }}"
       envoy_gateway_members:

@@ -1,5 +1,5 @@
 ---
-# A table that is wrong fails here with everything that is wrong with it; playbooks/preflight.yml says it before any host is touched.
+# A table that is wrong fails here with everything that is wrong with it; sutazai.platform.preflight says it before any host is touched.
 - name: Validate the Envoy gateway settings and routes
   ansible.builtin.assert:
     that: item.holds
@@ -7,7 +7,7 @@
     quiet: true
   loop:
     - holds: "{{ __envoy_gateway_rendered.files | length > 0 }}"
-      otherwise: envoy_gateway_routes (by default gateway_routes) must define at least one route. See docs/gateway.md.
+      otherwise: envoy_gateway_routes (by default gateway_routes) must define at least one route. See docs/lookup/gateway.md.
     - holds: "{{ inventory_hostname in envoy_gateway_members }}"
       otherwise: envoy_gateway_members ({{ envoy_gateway_members | join(', ') }}) must include {{ inventory_hostname }}. Add the host to the group gateways.
     - holds: "{{ envoy_gateway_artifact_sha256 is match('^(sha256:)?[0-9a-fA-F]{64}$') }}"

@@ -40,5 +40,5 @@
           {{ 'is not ready (' ~ __envoy_gateway_status_url ~ '/status/ready returned ' ~ __envoy_gateway_ready.status | default('nothing') ~ ')'
              if __envoy_gateway_ready.status | default(-1) != 200
              else 'is ready but does not respond at ' ~ __envoy_gateway_url if __envoy_gateway_answer.status | default(-1) <= 0
-             else 'has routes that differ from envoy_gateway_routes. Run playbooks/gateway.yml to apply them' }}.
+             else 'has routes that differ from envoy_gateway_routes. Run sutazai.platform.gateway to apply them' }}.
           Check the log with journalctl -u envoy-gateway.

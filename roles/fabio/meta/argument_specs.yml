@@ -154,11 +154,11 @@ argument_specs:
         no_log: true
         default: "{{ platform_consul_management_token }}"
       fabio_reissue_token_before:
-        description: Replace the Consul ACL token if it was created before this Unix timestamp. Set by C(playbooks/rotate_secrets.yml).
+        description: Replace the Consul ACL token if it was created before this Unix timestamp. Set by C(sutazai.platform.rotate_secrets).
         type: int
         default: "{{ platform_consul_reissue_tokens_before | default(0) }}"
       fabio_retire_former_token:
-        description: Whether to delete old tokens that have been replaced. C(playbooks/rotate_secrets.yml) enables this in its last step.
+        description: Whether to delete old tokens that have been replaced. C(sutazai.platform.rotate_secrets) enables this in its last step.
         type: bool
         default: "{{ platform_consul_retire_former_tokens | default(false) }}"
       fabio_register_service: &register
@@ -194,7 +194,7 @@ argument_specs:
   rotate_token:
     short_description: Rotate Fabio's Consul ACL token
     description: >-
-      Rotates Fabio's Consul ACL token. Run on one host at a time. Used by C(playbooks/rotate_secrets.yml). Creates the new token and restarts Fabio,
+      Rotates Fabio's Consul ACL token. Run on one host at a time. Used by C(sutazai.platform.rotate_secrets). Creates the new token and restarts Fabio,
       because Fabio reads its token only at startup. Does nothing on hosts where Fabio is not installed.
     options: *options
   retire:

@@ -24,7 +24,7 @@
     that: __missing | length == 0
     quiet: true
     fail_msg: >-
-      Fabio on {{ inventory_hostname }} was not stopped because Fabio on {{ __missing | join(', ') }} is not ready. Run playbooks/fabio.yml to start
+      Fabio on {{ inventory_hostname }} was not stopped because Fabio on {{ __missing | join(', ') }} is not ready. Run sutazai.platform.fabio to start
       Fabio there first.
   vars:
     __missing: >-

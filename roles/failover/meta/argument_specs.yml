@@ -22,7 +22,7 @@ argument_specs:
       - >-
         Runs one failover test. Checks the cluster health, starts the probe (a client that writes continuously), and injects the fault on the leader.
         Then reverts the fault, waits for recovery, stops the probe, and writes a report.
-      - C(playbooks/failover_test.yml) includes this entry point once per test, on the client and all cluster nodes.
+      - C(sutazai.platform.failover_test) includes this entry point once per test, on the client and all cluster nodes.
     options:
       failover_allowed: *failover_allowed
       failover_client: *failover_client

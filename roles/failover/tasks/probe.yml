@@ -90,5 +90,5 @@
     quiet: true
     fail_msg: >-
       Cannot determine the leader of {{ failover_test.component }}. The reported leader ({{ __failover_victim or 'none' }}) is not in the group {{
-      __failover_component.group }}. Check the cluster with playbooks/status.yml.
+      __failover_component.group }}. Check the cluster with sutazai.platform.status.
   run_once: true

@@ -28,7 +28,7 @@
         msg: >-
           The load balancer on {{ inventory_hostname }}
           {{ 'does not respond on port ' ~ haproxy_status_port if __haproxy_answer.status | default(0) != 200
-             else 'runs an outdated configuration (the last reload failed, or playbooks/gateway.yml has not applied a change yet)'
+             else 'runs an outdated configuration (the last reload failed, or sutazai.platform.gateway has not applied a change yet)'
              if __haproxy_answer.content != __haproxy_version
              else 'has no healthy gateway (' ~ haproxy_gateways | join(', ') ~ ', port ' ~ haproxy_gateways_status_port ~ ')' }}
           after {{ haproxy_wait_seconds }} s. Check the log with journalctl -u haproxy.

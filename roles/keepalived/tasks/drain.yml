@@ -25,7 +25,7 @@
         quiet: true
         fail_msg: >-
           keepalived on {{ inventory_hostname }} was not stopped because the load balancer on {{ __silent | join(', ') }} fails its health check ({{
-          keepalived_check_url }}). Run playbooks/gateway.yml to start that load balancer first.
+          keepalived_check_url }}). Run sutazai.platform.gateway to start that load balancer first.
       vars:
         __silent: "{{ __keepalived_others.results | rejectattr('status', 'equalto', 200) | map(attribute='item') | list }}"
 

@@ -27,7 +27,7 @@ argument_specs:
         type: str
         default: "{{ __kong_checksums[kong_package_file] | default('') }}"
       kong_routes:
-        description: Routing table with upstreams, services and routes. See C(docs/gateway.md).
+        description: Routing table with upstreams, services and routes. See C(docs/lookup/gateway.md).
         type: dict
         default: "{{ gateway_routes }}"
       kong_members: &kong_members

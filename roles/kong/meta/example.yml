@@ -6,7 +6,7 @@
   become: true
   serial: 1 # update one gateway at a time
   vars:
-    gateway_routes: # see docs/gateway.md for all keys
+    gateway_routes: # see docs/lookup/gateway.md for all keys
       upstreams:
         - name: web
           hosts: [{address: 10.20.0.81, port: 8080}, {address: 10.20.0.82, port: 8080}]

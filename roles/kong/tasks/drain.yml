@@ -24,7 +24,7 @@
     quiet: true
     fail_msg: >-
       The gateway on {{ inventory_hostname }} was not stopped because these gateways are not ready to take over its traffic: {{ __missing | join(', ')
-      }}. Run playbooks/gateway.yml to start them first.
+      }}. Run sutazai.platform.gateway to start them first.
   vars:
     __missing: >-
       {{ __kong_others.results | default([]) | selectattr('status', 'defined') | rejectattr('status', 'equalto', 200)

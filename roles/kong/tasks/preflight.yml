@@ -1,5 +1,5 @@
 ---
-# A table that is wrong fails here with everything that is wrong with it; playbooks/preflight.yml says it before any host is touched.
+# A table that is wrong fails here with everything that is wrong with it; sutazai.platform.preflight says it before any host is touched.
 - name: Validate the Kong settings and routes
   ansible.builtin.assert:
     that: item.holds
@@ -7,7 +7,7 @@
     quiet: true
   loop:
     - holds: "{{ __kong_rendered.services | length > 0 }}"
-      otherwise: kong_routes (by default gateway_routes) must define at least one service. See docs/gateway.md.
+      otherwise: kong_routes (by default gateway_routes) must define at least one service. See docs/lookup/gateway.md.
     - holds: "{{ inventory_hostname in kong_members }}"
       otherwise: kong_members ({{ kong_members | join(', ') }}) must include {{ inventory_hostname }}. Add the host to the group gateways.
     - holds: "{{ kong_version is match('^3[.]9[.]') }}"

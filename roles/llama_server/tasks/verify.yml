@@ -62,7 +62,7 @@
         quiet: true
         fail_msg: >-
           The prompt of the model {{ llama_server_model }} lacks the system message. Set llama_server_chat_template_file
-          (docs/llama-server.md#chat-templates).
+          (docs/run/models.md#use-llama-server).
 
     - name: Check whether the CPU has AVX2
       ansible.builtin.command: grep --only-matching --word-regexp --max-count=1 avx2 /proc/cpuinfo
@@ -80,5 +80,5 @@
       ansible.builtin.debug:
         msg: >-
           WARNING: The CPU of {{ inventory_hostname }} has AVX2, but this build of llama-server does not use it and is several times slower.
-          Install the release archive of llama.cpp (docs/llama-server.md#builds).
+          Install the release archive of llama.cpp (docs/run/models.md#builds).
       when: __llama_server_ignores_avx2

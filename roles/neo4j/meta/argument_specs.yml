@@ -178,7 +178,7 @@ argument_specs:
     short_description: Check the age of the newest backup
     options:
       neo4j_backup_max_age_hours:
-        description: Maximum age of the newest backup, in hours. C(playbooks/status.yml) reports an older backup as a problem.
+        description: Maximum age of the newest backup, in hours. C(sutazai.platform.status) reports an older backup as a problem.
         type: int
         default: 26
   restore:

@@ -15,7 +15,7 @@
     quiet: true
     fail_msg: >-
       Neo4j on {{ inventory_hostname }} has standalone data, which would not be replicated to the other members. Create the cluster on three new hosts
-      and seed it from a backup of this host. See docs/neo4j.md.
+      and seed it from a backup of this host. See docs/lookup/optional-components.md#neo4j.
   when: __neo4j_clustered
 
 - name: Create the Neo4j system user

@@ -5,7 +5,7 @@
     quiet: true
     fail_msg: >-
       Nothing was restored, because Neo4j on {{ inventory_hostname }} is a cluster member. To restore a cluster, seed all members from the backup. See
-      docs/neo4j.md.
+      docs/lookup/optional-components.md#neo4j.
 
 - name: Find the Neo4j primary
   ansible.builtin.include_tasks: standby_primary.yml

@@ -10,4 +10,4 @@
     quiet: true
     fail_msg: >-
       Nothing was changed, because no host of this run is the Neo4j primary. Include both Neo4j hosts in the run. If neither host is the primary,
-      see "Promote a host manually" in docs/neo4j.md.
+      see "Promote a host manually" in docs/lookup/optional-components.md#neo4j.

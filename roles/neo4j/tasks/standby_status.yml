@@ -17,4 +17,4 @@
         msg: >-
           Neo4j on {{ inventory_hostname }} is neither a serving primary nor a standby that can be promoted. Its state is
           {{ __neo4j_standby_status.state | default('unknown') }}: {{ __neo4j_standby_status.reason | default('the supervisor is not installed') }}.
-          Check `journalctl -u neo4j` on both hosts, and see docs/neo4j.md.
+          Check `journalctl -u neo4j` on both hosts, and see docs/lookup/optional-components.md#neo4j.

@@ -86,7 +86,7 @@
         quiet: true
         fail_msg: >-
           The prompt of the model {{ item.item }} lacks the system message. {{ item.json.error | default('') }}
-          Set its template or renderer in ollama_models (docs/models.md#chat-templates).
+          Set its template or renderer in ollama_models (docs/run/models.md#chat-templates).
       loop: "{{ __ollama_prompts.results | default([]) }}"
       loop_control: {label: "{{ item.item }}"}
 
@@ -96,7 +96,7 @@
     quiet: true
     fail_msg: >-
       The model {{ item.name }} on {{ inventory_hostname }} differs from the model on the other Ollama hosts, so the model's output would depend on which host
-      serves the request. Run playbooks/models.yml on all hosts of the group.
+      serves the request. Run sutazai.platform.models on all hosts of the group.
   loop: "{{ __ollama_digests }}"
   loop_control: {label: "{{ item.name }}"}
   when: not ansible_check_mode

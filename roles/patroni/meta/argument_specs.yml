@@ -7,7 +7,7 @@ argument_specs:
         Installs PostgreSQL and Patroni, and manages the cluster's settings, users and databases. All members start together, and the C(initialize)
         key in Consul decides which member bootstraps the cluster. An interrupted run is safe to repeat.
       - >-
-        The role restarts nothing. If a change needs a restart, C(playbooks/database.yml) does a rolling restart. It restarts the replicas first, and
+        The role restarts nothing. If a change needs a restart, C(sutazai.platform.database) does a rolling restart. It restarts the replicas first, and
         the leader last after a switchover.
       - If the data directory belongs to another cluster, the role fails and leaves the data unchanged.
     options:
@@ -18,7 +18,7 @@ argument_specs:
         elements: str
       patroni_removed_members: &patroni_removed_members
         description: >-
-          Hosts to remove from the cluster, or already removed. They must not be in the group C(postgresql). C(playbooks/scale_database.yml) removes
+          Hosts to remove from the cluster, or already removed. They must not be in the group C(postgresql). C(sutazai.platform.scale_database) removes
           them.
         type: list
         default: '{{ groups[''postgresql_removed''] | default([]) }}'
@@ -89,11 +89,11 @@ argument_specs:
         default: '{{ platform_consul_management_token | default('''') }}'
         no_log: true
       patroni_reissue_consul_token_before: &patroni_reissue_consul_token_before
-        description: Rotate Patroni's Consul token if it was created before this Unix timestamp. C(playbooks/rotate_secrets.yml) sets this variable.
+        description: Rotate Patroni's Consul token if it was created before this Unix timestamp. C(sutazai.platform.rotate_secrets) sets this variable.
         type: int
         default: "{{ platform_consul_reissue_tokens_before | default(0) }}"
       patroni_retire_former_consul_token: &patroni_retire_former_consul_token
-        description: Whether to delete the old Consul token after a rotation. C(playbooks/rotate_secrets.yml) enables this in its last step.
+        description: Whether to delete the old Consul token after a rotation. C(sutazai.platform.rotate_secrets) enables this in its last step.
         type: bool
         default: "{{ platform_consul_retire_former_tokens | default(false) }}"
       patroni_register_service:
@@ -210,7 +210,7 @@ argument_specs:
       patroni_memory_percent:
         description: >-
           Percentage of the host's memory (or cgroup limit) to tune PostgreSQL for. The default is 100 on a dedicated host. On a shared host, it comes
-          from the host's memory budget (see docs/sizing.md).
+          from the host's memory budget (see docs/start/planning.md).
         type: int
         default: "{{ 'patroni' | sutazai.platform.memory_percent }}"
       patroni_max_connections:

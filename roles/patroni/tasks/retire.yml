@@ -16,7 +16,7 @@
     that: __patroni_cluster.leader not in ['', inventory_hostname]
     fail_msg: >-
       {{ inventory_hostname }} was not stopped, because {{ 'it is the leader' if __patroni_cluster.leader else 'the cluster has no leader' }}. Remove
-      the host with playbooks/scale_database.yml.
+      the host with sutazai.platform.scale_database.
     quiet: true
   when: not ansible_check_mode # another one would lead by now
 

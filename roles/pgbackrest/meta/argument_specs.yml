@@ -155,7 +155,7 @@ argument_specs:
     description:
       - >-
         Reads the age of the newest backup in this repository. Run on a repository host. Registers C(__pgbackrest_backup_age) with the keys
-        C(age_seconds) and C(problems), for C(playbooks/status.yml).
+        C(age_seconds) and C(problems), for C(sutazai.platform.status).
     options:
       pgbackrest_stanza: *pgbackrest_stanza
       pgbackrest_max_age_hours: *pgbackrest_max_age_hours
@@ -181,7 +181,7 @@ argument_specs:
     description:
       - >-
         Restores the newest backup that finished before the target time, and overwrites the existing files. Patroni must be stopped. Afterwards, run
-        the C(restore) entry point of the patroni role to replay WAL. C(playbooks/restore.yml) runs both entry points.
+        the C(restore) entry point of the patroni role to replay WAL. C(sutazai.platform.restore) runs both entry points.
     options:
       pgbackrest_stanza: *pgbackrest_stanza
       pgbackrest_postgresql_data_directory: *pgbackrest_postgresql_data_directory

@@ -34,7 +34,7 @@ argument_specs:
         type: int
         default: 60
       pki_reissue_before: &pki_reissue_before
-        description: Renew certificates that were issued before this timestamp, in seconds since the epoch. Set by C(playbooks/rotate_secrets.yml).
+        description: Renew certificates that were issued before this timestamp, in seconds since the epoch. Set by C(sutazai.platform.rotate_secrets).
         type: int
         default: 0
       pki_directory: &pki_directory

@@ -18,5 +18,5 @@
     that: __pki_current.valid_at.renewal
     fail_msg: >-
       The certificate of {{ inventory_hostname }} expires at {{ __pki_current.not_after }}, in less than {{ pki_renew_before_days }} days. Run
-      playbooks/base.yml --tags pki to renew it.
+      sutazai.platform.base --tags pki to renew it.
     quiet: true

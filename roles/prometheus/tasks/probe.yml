@@ -30,6 +30,6 @@
 - name: Warn that the probe of the API fails
   sutazai.platform.display_text:
     lines: >-
-      {{ ['WARNING: The probe of ' ~ prometheus_probe_urls[0] ~ ' fails, so the alert ApiUnavailable will fire. See docs/monitoring.md#the-probe.']
+      {{ ['WARNING: The probe of ' ~ prometheus_probe_urls[0] ~ ' fails, so the alert ApiUnavailable will fire. See docs/operate/monitoring.md#the-probe.']
          + __prometheus_first_probe.content.splitlines() | select('search', '(?i)level=error|invalid HTTP response') | list }}
   when: not ansible_check_mode and 'probe_success 1' not in __prometheus_first_probe.content

@@ -40,7 +40,7 @@
       ansible.builtin.assert:
         that: __problem == ''
         quiet: true
-        fail_msg: "{{ __problem }} Qdrant's configuration was not changed. See docs/qdrant.md#rotate-the-password."
+        fail_msg: "{{ __problem }} Qdrant's configuration was not changed. See docs/lookup/optional-components.md#rotate-the-password."
       vars:
         __rejecting: "{{ qdrant_members | reject('in', __qdrant_keys.accepting) | join(', ') }}"
         __problem: >-

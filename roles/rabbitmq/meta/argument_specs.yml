@@ -7,7 +7,7 @@ argument_specs:
         Installs and configures RabbitMQ, joins all nodes into one cluster, and creates users, virtual hosts and policies. You can set up all nodes in
         parallel.
       - >-
-        The role does not restart a node when a setting changes. It reports a pending restart, and C(playbooks/messaging.yml) then does a rolling
+        The role does not restart a node when a setting changes. It reports a pending restart, and C(sutazai.platform.messaging) then does a rolling
         restart.
       - AMQP without TLS is disabled unless you set O(rabbitmq_plain_port).
     options:
@@ -18,7 +18,7 @@ argument_specs:
         default: "{{ groups['rabbitmq'] }}"
       rabbitmq_removed_members: &rabbitmq_removed_members
         description: >-
-          Hosts to remove from the cluster with C(playbooks/scale.yml), or that were already removed. They must not be in the group C(rabbitmq).
+          Hosts to remove from the cluster with C(sutazai.platform.scale), or that were already removed. They must not be in the group C(rabbitmq).
         type: list
         elements: str
         default: "{{ groups['rabbitmq_removed'] | default([]) }}"
@@ -137,7 +137,7 @@ argument_specs:
       rabbitmq_memory_high_watermark_percent:
         description: >-
           Memory high watermark, in percent of the node's memory. Above the watermark, publishers are blocked. Defaults to 60 on a dedicated host or
-          if O(rabbitmq_memory_limit_bytes) is set. Otherwise the default comes from the host's memory budget (see docs/sizing.md).
+          if O(rabbitmq_memory_limit_bytes) is set. Otherwise the default comes from the host's memory budget (see docs/start/planning.md).
         type: int
         default: "{{ 60 if rabbitmq_memory_limit_bytes | int > 0 else 'rabbitmq' | sutazai.platform.memory_percent }}"
       rabbitmq_memory_limit_bytes:
@@ -333,7 +333,7 @@ argument_specs:
         description:
           - >-
             Exchanges, queues and bindings to declare. All are durable. If an existing object has another type or other arguments, the role fails and
-            prints migration steps. Unlisted objects are not changed, but C(playbooks/drift.yml) reports them.
+            prints migration steps. Unlisted objects are not changed, but C(sutazai.platform.drift) reports them.
           - Celery also declares its queues. Configure Celery with a topic exchange, and put only C(x-queue-type) in its C(queue_arguments).
         type: dict
         default: &topology
@@ -738,7 +738,7 @@ argument_specs:
     short_description: Check the age of this host's newest backup (read-only)
     options:
       rabbitmq_backup_max_age_hours:
-        description: Maximum age of the newest backup, in hours. C(playbooks/status.yml) reports an older backup as a problem.
+        description: Maximum age of the newest backup, in hours. C(sutazai.platform.status) reports an older backup as a problem.
         type: int
         default: 3
   restore:

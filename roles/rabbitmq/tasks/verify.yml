@@ -29,7 +29,7 @@
   ansible.builtin.assert:
     that: __missing | length == 0
     fail_msg: |-
-      The live topology differs from rabbitmq_topology. Run playbooks/messaging.yml to apply these changes:
+      The live topology differs from rabbitmq_topology. Run sutazai.platform.messaging to apply these changes:
       {{ __missing | join('\n') }}
     quiet: true
   vars:

@@ -6,7 +6,7 @@ argument_specs:
       - Installs, configures and starts Redis, creates a cluster from all O(redis_members), and registers the service in Consul.
       - Redis accepts only TLS connections. Users are defined in an ACL file with hashed passwords, and the user C(default) is disabled.
       - >-
-        The role does not restart a cluster member when a setting changes. It reports a pending restart, and C(playbooks/cache.yml) then does a
+        The role does not restart a cluster member when a setting changes. It reports a pending restart, and C(sutazai.platform.cache) then does a
         rolling restart: replicas first, and each master after a failover. Changed users and renewed certificates need no restart.
       - A rebuilt, empty host replaces the lost node and joins as a replica.
       - New nodes join without downtime. New masters get an equal number of hash slots.
@@ -30,7 +30,7 @@ argument_specs:
         default: "{{ groups['redis'] }}"
       redis_removed_members: &redis_removed_members
         description: >-
-          Hosts to remove from the cluster with C(playbooks/scale.yml), or that were already removed. They must not be in the group C(redis).
+          Hosts to remove from the cluster with C(sutazai.platform.scale), or that were already removed. They must not be in the group C(redis).
         type: list
         elements: str
         default: "{{ groups['redis_removed'] | default([]) }}"
@@ -63,7 +63,7 @@ argument_specs:
         no_log: true
       redis_previous_admin_password: &redis_previous_admin_password
         description: >-
-          Previous password of O(redis_admin_user), which stays valid while this variable is set. C(playbooks/rotate_secrets.yml) needs it to rotate
+          Previous password of O(redis_admin_user), which stays valid while this variable is set. C(sutazai.platform.rotate_secrets) needs it to rotate
           the password of a running cluster.
         type: str
         no_log: true
@@ -186,7 +186,7 @@ argument_specs:
         description: >-
           Percentage of the host's or container's memory to use as C(maxmemory). Leave headroom for copy-on-write during snapshots, client and
           replication buffers, and other services. Defaults to 60 on a dedicated host. On a shared host, the default comes from the host's memory
-          budget (see docs/sizing.md).
+          budget (see docs/start/planning.md).
         type: int
         default: "{{ 'redis' | sutazai.platform.memory_percent }}"
       redis_maxmemory_bytes:
@@ -498,7 +498,7 @@ argument_specs:
       - In V(sentinel) mode, the sentinel accepts the same passwords.
     options:
       redis_client_logins:
-        description: Logins that must stay valid, each as a user name and the SHA-256 digest of a password. Set by C(playbooks/rotate_secrets.yml).
+        description: Logins that must stay valid, each as a user name and the SHA-256 digest of a password. Set by C(sutazai.platform.rotate_secrets).
         type: list
         elements: list
         default: []
@@ -607,7 +607,7 @@ argument_specs:
     short_description: Check the age of this host's newest backup (read-only)
     options:
       redis_backup_max_age_hours:
-        description: Maximum age of the newest backup, in hours. C(playbooks/status.yml) reports an older backup as a problem.
+        description: Maximum age of the newest backup, in hours. C(sutazai.platform.status) reports an older backup as a problem.
         type: int
         default: 3
   restore:

@@ -10,7 +10,7 @@
     that: not __redis_left.cluster_member and not __redis_left.replication_member and not __redis_left.sentinel_member
     fail_msg: >-
       {{ inventory_hostname }} is still a Redis member (see {{ __redis_data_directory ~ '/nodes.conf' if __redis_left.cluster_member else __redis_running if
-      __redis_left.replication_member else __redis_sentinel_running }}). Run playbooks/scale.yml to remove the node. If the node belongs to another cluster,
+      __redis_left.replication_member else __redis_sentinel_running }}). Run sutazai.platform.scale to remove the node. If the node belongs to another cluster,
       remove the host from the group redis_removed instead.
     quiet: true
   when: not ansible_check_mode # it would have left by now

@@ -40,11 +40,11 @@ argument_specs:
         type: str
         default: "{{ platform_consul_management_token }}"
       registrar_reissue_token_before:
-        description: Replace the Consul ACL token if it was created before this Unix timestamp. C(playbooks/rotate_secrets.yml) sets this option.
+        description: Replace the Consul ACL token if it was created before this Unix timestamp. C(sutazai.platform.rotate_secrets) sets this option.
         type: int
         default: "{{ platform_consul_reissue_tokens_before | default(0) }}"
       registrar_retire_former_token:
-        description: Whether to delete the old ACL token after a new token has replaced it. C(playbooks/rotate_secrets.yml) sets this option in its last step.
+        description: Whether to delete the old ACL token after a new token has replaced it. C(sutazai.platform.rotate_secrets) sets it in its last step.
         type: bool
         default: "{{ platform_consul_retire_former_tokens | default(false) }}"
       registrar_wait_seconds: &wait
@@ -63,7 +63,7 @@ argument_specs:
     short_description: Rotate the registrar's Consul ACL token on this host
     description:
       - >-
-        Rotates the registrar's Consul ACL token on this host. Used by C(playbooks/rotate_secrets.yml), on one host at a time. Installs the new token
+        Rotates the registrar's Consul ACL token on this host. Used by C(sutazai.platform.rotate_secrets), on one host at a time. Installs the new token
         without a restart, and skips hosts that have no registrar.
       - Waits until all services are registered with the new token, because the Consul agent reports a service's health with the token that registered
         it.

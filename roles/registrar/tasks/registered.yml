@@ -21,4 +21,4 @@
         msg: >-
           The registrar on {{ inventory_hostname }} has not registered
           {{ __registrar_others.json | default({}, true) | list | join(', ') or 'its services' }} with the new token. The old token is still valid.
-          Check `journalctl -u sutazai-registrar`. If the registrar is from an older version of the collection, upgrade it with playbooks/agents.yml.
+          Check `journalctl -u sutazai-registrar`. If the registrar is from an older version of the collection, upgrade it with sutazai.platform.agents.

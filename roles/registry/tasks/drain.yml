@@ -25,7 +25,7 @@
     quiet: true
     fail_msg: >-
       The registry on {{ inventory_hostname }} was not stopped, because the registry on {{ __missing | join(', ') }} does not respond and image pulls
-      could fail. Start that registry first with playbooks/registry.yml.
+      could fail. Start that registry first with sutazai.platform.registry.
   vars:
     __missing: >-
       {{ __registry_others.results | default([]) | selectattr('status', 'defined') | rejectattr('status', 'equalto', 200)

@@ -32,5 +32,5 @@
           {{ 'accepts unauthenticated requests' if __victoriametrics_without.status | default(-1) == 200
           else 'does not respond at ' ~ __victoriametrics_url if __victoriametrics_state.status | default(-1) == -1
           else 'returns HTTP ' ~ __victoriametrics_state.status ~ ' to an authenticated request' if __victoriametrics_state.status != 200
-          else 'has no recent metrics. Run playbooks/observability.yml to configure remote write in Prometheus' }}.
+          else 'has no recent metrics. Run sutazai.platform.observability to configure remote write in Prometheus' }}.
           Check `journalctl -u victoriametrics`.

@@ -128,16 +128,16 @@ def test_the_canonical_form_is_one(value):
 def documented() -> dict[str, list[dict]]:
     """Entries in examples, by where they are."""
     root = Path(__file__).parents[3]
-    blocks = (root / "docs/mesh.md").read_text().split("```yaml\n")[1:]
+    blocks = (root / "docs/lookup/optional-components.md").read_text().split("```yaml\n")[1:]
     sidecars = [each for block in blocks for each in yaml.safe_load(block.split("```")[0])["envoy_sidecars"]]
     (task,) = yaml.safe_load(consul_config_entries.EXAMPLES)
     return {
-        "docs/mesh.md": [entry for sidecar in sidecars for entry in sidecar.get("entries", [])],
+        "docs/lookup/optional-components.md": [entry for sidecar in sidecars for entry in sidecar.get("entries", [])],
         "the module's examples": task["sutazai.platform.consul_config_entries"]["entries"],
     }
 
 
-@pytest.mark.parametrize("where", ["docs/mesh.md", "the module's examples"])
+@pytest.mark.parametrize("where", ["docs/lookup/optional-components.md", "the module's examples"])
 def test_an_example_gives_calls_their_time_on_both_sides(where):
     """LocalRequestTimeoutMs is the callee's sidecar's. The callers' have 15 s unless the resolver says more."""
     entries = documented()[where]

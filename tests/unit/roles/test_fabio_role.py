@@ -81,7 +81,7 @@ def test_systemd_understands_the_unit(tmp_path):
 
 def test_the_documented_routes_are_a_table():
     """With the group's hosts, and time enough for gateways to notice that one of them goes."""
-    text = (ROOT / "docs/fabio.md").read_text(encoding="utf-8")
+    text = (ROOT / "docs/lookup/gateway.md").read_text(encoding="utf-8")
     block = next(block for block in re.findall(r"```yaml\n(.*?)```", text, re.DOTALL) if "gateway_routes" in block)
     documented = yaml.safe_load(block)["gateway_routes"]
     rendered = role()

@@ -1,7 +1,7 @@
 ---
 # Variables that all roles share. CONTRIBUTING.md describes every platform_* variable.
 
-# SSH connection settings. If a host has another SSH address, set its ansible_host and ansible_port in hosts.yml (docs/hosts.md).
+# SSH connection settings. If a host has another SSH address, set its ansible_host and ansible_port in hosts.yml (docs/start/planning.md#prepare-the-network).
 # Some plays run on the controller (localhost), which has no platform_address.
 ansible_host: "{{ 'localhost' if inventory_hostname == 'localhost' else platform_address }}"
 ansible_user: deploy
@@ -27,7 +27,7 @@ platform_state_directory: "{{ lookup('env', 'HOME') }}/.local/share/sutazai/prod
 platform_smoke_test: true
 platform_api_key_file: "{{ platform_state_directory }}/api-key"
 
-# The host firewall blocks everything except the platform's own traffic, SSH and the edge. See docs/firewall.md.
+# The host firewall blocks everything except the platform's own traffic, SSH and the edge. See docs/start/planning.md#firewall.
 firewall_enabled: true
 # Addresses or networks that may open Prometheus, Consul and the other web interfaces, and that may connect to PostgreSQL, Redis and RabbitMQ.
 firewall_operators: []
@@ -37,7 +37,7 @@ firewall_data_clients: []
 platform_failover_tests_allowed: false
 
 # For hosts without internet access, set an apt proxy and a mirror that serves the third-party binaries by file name.
-# Alternatively, set a bundle that contains both (playbooks/bundle.yml, docs/air-gap.md).
+# Alternatively, set a bundle that contains both (sutazai.platform.bundle, docs/start/offline.md#build-a-bundle).
 # platform_package_proxy: http://10.20.0.5:3142
 # platform_artifact_mirror: https://artifacts.example.com/sutazai
 # platform_artifact_bundle: /srv/sutazai-bundle.tar
@@ -47,7 +47,7 @@ platform_failover_tests_allowed: false
 # platform_tls_cert_file: /etc/ssl/company/host.crt
 # platform_tls_key_file: /etc/ssl/company/host.key
 
-# Host requirements that preflight checks. docs/preflight.md lists all settings.
+# Host requirements that preflight checks. docs/start/install.md#preflight-checks lists all settings.
 # preflight_memory_needs_mb: {patroni: 8192, redis: 4096, rabbitmq: 4096}
 # preflight_disk_required_mb: 20480
 # preflight_clock_skew_limit_seconds: 2

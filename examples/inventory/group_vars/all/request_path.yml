@@ -16,6 +16,6 @@ celery_tracing_password: "{{ otel_collector_password }}"
 celery_inference_backend: http
 celery_inference_model: smollm2
 
-# The agents' memory and the model that embeds its passages (docs/memory.md).
+# The agents' memory and the model that embeds its passages (docs/run/workers.md#agent-memory).
 celery_memory_store: postgresql
 celery_embedding_model: minilm

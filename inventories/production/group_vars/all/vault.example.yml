@@ -1,6 +1,6 @@
 ---
 # The platform's secrets. Preflight rejects the placeholder values in vault.example.yml.
-# The playbook new_inventory creates vault.yml with generated values (docs/install.md). To create vault.yml manually:
+# The playbook new_inventory creates vault.yml with generated values (docs/start/install.md). To create vault.yml manually:
 #   1. Copy vault.example.yml to vault.yml.
 #   2. Replace each value: uuidgen for the management token, openssl rand -base64 32 for the gossip key, openssl rand -hex 16 for the others.
 #   3. Run ansible-vault encrypt vault.yml.
@@ -8,7 +8,7 @@
 # vault.yml overrides vault.example.yml. A value can also be a lookup:
 #   redis_admin_password: "{{ lookup('community.hashi_vault.hashi_vault', 'secret/redis:admin') }}"
 
-# To rotate a secret, see docs/secrets.md. During a rotation, the old value stays valid while its variable is set: redis_previous_admin_password,
+# To rotate a secret, see docs/operate/secrets.md. During a rotation, the old value stays valid while its variable is set: redis_previous_admin_password,
 # redis_previous_replication_password, redis_previous_application_password, redis_previous_agent_password, redis_previous_sentinel_password,
 # platform_consul_previous_management_token.
 

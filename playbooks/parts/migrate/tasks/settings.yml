@@ -5,7 +5,7 @@
     quiet: true
     fail_msg: >-
       There is nothing to migrate: none of the groups {{ __migration_groups.values() | join(', ') }} has a host. Pass both inventories, for example
-      -i inventories/production -i inventories/legacy. docs/migration.md describes the old platform's inventory.
+      -i inventories/production -i inventories/legacy. docs/migrate/procedure.md describes the old platform's inventory.
 
 - name: Validate migration_parallel_days
   ansible.builtin.assert:

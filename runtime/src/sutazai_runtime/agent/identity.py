@@ -1,4 +1,4 @@
-"""The signed identity header. The load balancers create it, and so can trusted programs. docs/gateway.md describes the format."""
+"""The signed identity header. The load balancers create it, and so can trusted programs. docs/lookup/gateway.md describes the format."""
 
 from __future__ import annotations
 

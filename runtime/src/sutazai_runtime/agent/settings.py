@@ -15,7 +15,7 @@ Kind = Literal["chat", "embedding"]
 
 
 class Limits(Settings):
-    """The configurable limits of a request. Each is a variable of the role agent, and docs/limits.md lists them."""
+    """The configurable limits of a request. Each is a variable of the role agent, and docs/run/workers.md#request-limits lists them."""
 
     model_config = SettingsConfigDict(env_prefix="SUTAZAI_AGENT_")
 

@@ -12,7 +12,7 @@ log = logging.getLogger("sutazai_runtime.redis_copier")
 
 LOST_STATE = (
     "A copier has fenced the old server, but this host records no switchover. The new Redis may have the only current "
-    "data, so do not delete its keys. See 'Replace the copier's host' in docs/redis-copier.md"
+    "data, so do not delete its keys. See 'Replace the copier's host' in docs/migrate/stores.md#redis"
 )
 
 

@@ -347,7 +347,5 @@ class Partition:
 
     def _returned(self, _error: Exception, _exchange: str, _routing_key: str, message: Any) -> None:
         """A confirmation follows, although no queue has the message."""
-        reason = (
-            f"the queue is not bound to the exchange {EXCHANGE}. Run playbooks/messaging.yml to apply rabbitmq_topology"
-        )
+        reason = f"the queue is not bound to the exchange {EXCHANGE}. Run sutazai.platform.messaging to apply rabbitmq_topology"
         self._rejected(self._number_of(message), False, reason)

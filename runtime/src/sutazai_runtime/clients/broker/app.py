@@ -185,5 +185,5 @@ def publish(
             )
     except ChannelError as error:
         raise CannotPublish(
-            f"RabbitMQ rejected the task {task}: {error}. Run playbooks/messaging.yml to apply rabbitmq_topology"
+            f"RabbitMQ rejected the task {task}: {error}. Run sutazai.platform.messaging to apply rabbitmq_topology"
         ) from error

@@ -167,7 +167,7 @@ class Publisher(BrokerConnection):
         for sending in self._sent.values():
             if sending.message.properties["correlation_id"] == message.properties["correlation_id"]:
                 sending.returned = CannotPublish(
-                    f"RabbitMQ has no queue for the task: {error}. Run playbooks/messaging.yml to apply rabbitmq_topology"
+                    f"RabbitMQ has no queue for the task: {error}. Run sutazai.platform.messaging to apply rabbitmq_topology"
                 )
 
     def _tell(self) -> None:

@@ -97,7 +97,7 @@ class Recorder:
 
     def _returned(self, error: Exception, _exchange: str, _routing_key: str, _message: Message) -> None:
         """Its confirmation follows."""
-        self._complain(f"{error}. Run playbooks/messaging.yml to apply rabbitmq_topology")
+        self._complain(f"{error}. Run sutazai.platform.messaging to apply rabbitmq_topology")
 
     def _complain(self, why: str) -> None:
         self._lost += 1

@@ -73,7 +73,9 @@ class Server:
     def require_data(self) -> None:
         """A shard that is waiting for a restore must not report an empty memory, or accept writes that the restore would delete."""
         if self._named(AWAITING_RESTORE):
-            raise Unavailable(f"the memory shard {self.name} is waiting for a restore. See docs/memory.md")
+            raise Unavailable(
+                f"the memory shard {self.name} is waiting for a restore. See docs/run/workers.md#restore-a-lost-shard"
+            )
 
     def collection(self, name: str) -> Collection | None:
         self.require_data()

@@ -305,7 +305,7 @@ REFUSED = {
         "rabbitmq_consumer_timeout_seconds is 1800, so RabbitMQ would redeliver",
         "to 3675 or more",
     ),
-    "preflight_disk_required_mb: 2 GB": ("must be a number", "docs/preflight.md"),
+    "preflight_disk_required_mb: 2 GB": ("must be a number", "docs/start/install.md"),
 }
 
 

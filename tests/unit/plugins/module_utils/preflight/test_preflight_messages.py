@@ -592,7 +592,7 @@ CASES = [
         (
             "gateway_routes isn't set, so the gateways would have no routes",
             "variable gateway_routes",
-            "docs/gateway.md",
+            "docs/run/routes.md",
         ),
     ),
     Case(

@@ -107,7 +107,7 @@ def test_queues_are_summed_up():
     assert summary["leaders"] == {A: 2, B: 1, C: 1}
     assert model.queue_problems(summary) == [
         "1 quorum queue without a leader: /:electing",
-        "1 quorum queue with too few members: /:short has 1 of 3. Run playbooks/messaging.yml to add members",
+        "1 quorum queue with too few members: /:short has 1 of 3. Run sutazai.platform.messaging to add members",
         "1 quorum queue with an offline member: /:offline on rabbit@c",
     ]
 
@@ -123,7 +123,7 @@ def test_a_node_that_is_to_leave_may_be_there_or_not():
     seen = snapshot(*map(api_node, ALL), {"name": "rabbit@d", "running": False})
     assert model.cluster_problems(seen, ALL, leaving=["rabbit@d", "rabbit@e"]) == []
     assert model.cluster_warnings(seen, ["rabbit@d", "rabbit@e"]) == [
-        "rabbit@d is listed for removal but still in the cluster. Run playbooks/scale.yml"
+        "rabbit@d is listed for removal but still in the cluster. Run sutazai.platform.scale"
     ]
     summary = model.queue_summary([quorum_queue("q", [A, B, "rabbit@d"], online=[A, B])], 3, ["rabbit@d"])
     assert model.queue_problems(summary) == []

@@ -3,26 +3,26 @@
 import pytest
 
 from tests.quality.project import CHECKOUT, roles
-from tests.tools import rotation, skips, stages, typecheck
+from tests.tools import skips, stages, suites, typecheck
 
 
 def test_each_role_is_in_exactly_one_row_of_the_table():
-    assert sorted([*rotation.EVERY_RUN, *rotation.NEVER]) == sorted(roles())
-    assert rotation.roles_table() in (CHECKOUT / "docs/support-matrix.md").read_text()
+    assert sorted([*suites.EVERY_RUN, *suites.NEVER]) == sorted(roles())
+    assert suites.roles_table() in (CHECKOUT / "docs/support-matrix.md").read_text()
 
 
 def test_suites_can_be_named():
-    assert rotation.chosen({"SUITE": "growth,clusters"}) == ["growth", "clusters"]
-    assert rotation.chosen({"SUITE": "none"}) == rotation.chosen({}) == []
+    assert suites.chosen({"SUITE": "growth,clusters"}) == ["growth", "clusters"]
+    assert suites.chosen({"SUITE": "none"}) == suites.chosen({}) == []
     with pytest.raises(SystemExit, match="SUITE=fast is not known"):
-        rotation.chosen({"SUITE": "fast"})
+        suites.chosen({"SUITE": "fast"})
 
 
-@pytest.mark.parametrize("suites", [[], *([name] for name in rotation.SUITES), list(rotation.SUITES)], ids=str)
+@pytest.mark.parametrize("chosen", [[], *([name] for name in suites.SUITES), list(suites.SUITES)], ids=str)
 def test_no_lane_waits_for_a_step_that_the_run_lacks(monkeypatch, suites):
     monkeypatch.setattr(stages, "servers", lambda *_size: {})
     monkeypatch.setattr(stages, "built", lambda *_names: {})
-    parts = [part for lane in stages.lanes(suites) for part in lane]
+    parts = [part for lane in stages.lanes(chosen) for part in lane]
     names = [f"{part.stage}: {step.name}" for part in parts for step in part.steps()]
     assert len(names) == len(set(names))
     assert {name for part in parts for name in part.after} <= set(names)
@@ -33,7 +33,7 @@ def test_the_suites_run_every_step_of_the_lab(monkeypatch):
     monkeypatch.setattr(stages, "built", lambda *_names: {})
     runs = [
         {step.name for lane in stages.lanes([suite]) for part in lane for step in part.steps()}
-        for suite in rotation.SUITES
+        for suite in suites.SUITES
     ]
     steps = [*stages.e2e(), *stages.integration_database(), *stages.integration_broker()]
     assert {step.name for step in steps} <= set().union(*runs)
