@@ -19,7 +19,7 @@ def test_suites_can_be_named():
 
 
 @pytest.mark.parametrize("chosen", [[], *([name] for name in suites.SUITES), list(suites.SUITES)], ids=str)
-def test_no_lane_waits_for_a_step_that_the_run_lacks(monkeypatch, suites):
+def test_no_lane_waits_for_a_step_that_the_run_lacks(monkeypatch, chosen):
     monkeypatch.setattr(stages, "servers", lambda *_size: {})
     monkeypatch.setattr(stages, "built", lambda *_names: {})
     parts = [part for lane in stages.lanes(chosen) for part in lane]
