@@ -8,7 +8,7 @@ import pytest
 
 from tests.quality.project import CHECKOUT, text_of, tracked
 
-PAGES = [name for name in tracked() if name.endswith(".md") and not name.startswith("docs/reference/")]
+PAGES = [name for name in tracked() if name.endswith(".md")]
 
 
 def without_code(text: str) -> str:

@@ -1,10 +1,11 @@
-"""MkDocs hooks that add the Markdown files outside docs/, such as the roles' READMEs, to the site."""
+"""MkDocs hooks that add the plugins' pages and the Markdown files outside docs/ to the site."""
 
 from __future__ import annotations
 
 import posixpath
 import re
 import subprocess
+import sys
 from pathlib import Path
 
 from mkdocs.config.defaults import MkDocsConfig
@@ -32,7 +33,18 @@ def on_config(config: MkDocsConfig) -> None:
     config.mdx_configs.setdefault("toc", {})["slugify"] = github_anchor
 
 
+def add_plugin_pages(files: Files, config: MkDocsConfig) -> None:
+    sys.path.insert(0, str(CHECKOUT))  # MkDocs loads this file outside its package
+    from tests.tools.docs import plugin_pages
+
+    pages, links = plugin_pages()
+    for path, text in pages.items():
+        files.append(File.generated(config, f"reference/{path}", content=text))
+    files.src_uris["reference/README.md"].content_string += links
+
+
 def on_files(files: Files, config: MkDocsConfig) -> None:
+    add_plugin_pages(files, config)
     command = ["git", "ls-files", "--cached", "--others", "--exclude-standard", "--", "*.md", ":!docs"]
     for name in subprocess.run(command, cwd=CHECKOUT, check=True, capture_output=True, text=True).stdout.splitlines():
         if (CHECKOUT / name).is_file():
