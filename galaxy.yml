@@ -2,7 +2,7 @@
 namespace: sutazai
 name: platform
 # Of the release that is being prepared: rises as soon as one is out, since ansible-galaxy installs no tarball over one of the same version.
-version: 0.2.0
+version: 0.3.0
 readme: README.md
 authors:
   - SutazAI platform team
@@ -22,10 +22,8 @@ tags:
 dependencies:
   ansible.posix: ">=2.1.0"
   community.crypto: ">=3.0.5"
-  community.docker: ">=4.8.5"
   community.general: ">=11.4.2"
   community.postgresql: ">=4.2.0"
-  community.rabbitmq: ">=1.6.0"
 # What a user of the installed collection has no use for, and what people keep in a checkout: hosts, secrets, keys.
 build_ignore:
   - ".*"
@@ -45,7 +43,6 @@ build_ignore:
   - runtime/requirements.in
   - runtime/tests
   - changelogs/config.yaml
-  - changelogs/fragments
   # The example is in examples/.
   - inventories
   - inventory*

@@ -6,11 +6,7 @@ collections:
     version: ">=2.1.0"
   - name: community.crypto
     version: ">=3.0.5"
-  - name: community.docker
-    version: ">=4.8.5"
   - name: community.general
     version: ">=11.4.2"
   - name: community.postgresql
     version: ">=4.2.0"
-  - name: community.rabbitmq
-    version: ">=1.6.0"

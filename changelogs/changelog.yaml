@@ -1,104 +1,80 @@
+---
+# The source of CHANGELOG.md. After a change, run `antsibull-changelog generate`.
 ancestor: null
 releases:
-  0.1.0:
+  0.3.0:
+    release_date: "2026-12-30"
     changes:
+      release_summary: >-
+        Operations check their input before the first change, and the roles support Debian's cloud images.
+        Before you upgrade, follow the steps for your installed release under "Upgrade notes" in ``docs/operate/upgrades.md``.
       major_changes:
-      - '``make lab`` stands up Debian hosts on one machine, with a package cache
-        and a mirror for third-party files, and runs ``site.yml`` on them (``make
-        lab-status``, ``lab-hosts``, ``lab-fresh``, ``lab-down``; see ``docs/lab.md``).'
-      release_summary: 'The lab, and the first four clusters: Consul, RabbitMQ, Redis
-        Cluster and PostgreSQL under Patroni with PgBouncer, each with a role of the
-        same shape, its modules, and one definition of healthy.'
-    fragments:
-    - 0.1.0.yml
-    - lab.yml
-    modules:
-    - description: Install a third\-party binary from a verified file
-      name: artifact
-      namespace: ''
-    - description: Make a bundle of everything that a playbook would download
-      name: bundle
-      namespace: ''
-    - description: Let apt take its packages from a bundle
-      name: bundle_packages
-      namespace: ''
-    - description: Run a clustered daemon and say whether it runs with what is on
-        disk
-      name: clustered_service
-      namespace: ''
-    - description: Bring a Consul cluster's ACLs and autopilot to what is wanted
-      name: consul_cluster
-      namespace: ''
-    - description: Ask a Consul agent how its cluster is
-      name: consul_cluster_info
-      namespace: ''
-    - description: Look at what a host already holds before Consul is set up on it
-      name: consul_host_info
-      namespace: ''
-    - description: Make a host ask the DNS forwarder on its loopback address
-      name: consul_resolver
-      namespace: ''
-    - description: Write several files and directories in one step
-      name: files
-      namespace: ''
-    - description: Ask all members of a Patroni cluster how it is
-      name: patroni_cluster_info
-      namespace: ''
-    - description: Keep a Patroni cluster's dynamic configuration
-      name: patroni_config
-      namespace: ''
-    - description: Read what a host holds before Patroni is set up on it
-      name: patroni_host_info
-      namespace: ''
-    - description: Tell a Patroni cluster to restart a member, to change its leader,
-        or to pause
-      name: patroni_member
-      namespace: ''
-    - description: Tell what a host is and holds, before anything is changed on it
-      name: preflight_host
-      namespace: ''
-    - description: Refuse an inventory that can't work, without contacting a host
-      name: preflight_inventory
-      namespace: ''
-    - description: Refuse hosts that can't carry what the inventory wants
-      name: preflight_verdict
-      namespace: ''
-    - description: Bring RabbitMQ nodes into one cluster
-      name: rabbitmq_cluster
-      namespace: ''
-    - description: Say how a RabbitMQ cluster is, and what this host holds of it
-      name: rabbitmq_cluster_info
-      namespace: ''
-    - description: Make a RabbitMQ cluster's virtual hosts, users, permissions and
-        policies
-      name: rabbitmq_objects
-      namespace: ''
-    - description: Form a Redis Cluster, or go on forming it
-      name: redis_cluster
-      namespace: ''
-    - description: Make a node of a Redis Cluster a replica, without losing a write
-      name: redis_cluster_failover
-      namespace: ''
-    - description: Say whether a Redis Cluster is healthy, and how it looks to each
-        member
-      name: redis_cluster_info
-      namespace: ''
-    - description: Say what Redis finds on this host, memory and data
-      name: redis_host_info
-      namespace: ''
-    plugins:
-      callback:
-      - description: Collects a redacted bundle when a run fails
-        name: failure_bundle
-        namespace: null
-      filter:
-      - description: Differences between what the inventory says and what is live
-        name: drift_differences
-        namespace: null
-      - description: Differences as a table for a person
-        name: drift_table
-        namespace: null
-      - description: Exported variables of a group as an inventory has them
-        name: inventory_shape
-        namespace: null
-    release_date: '2026-11-24'
+        - The defaults are Consul 1.22.7, Envoy 1.38.3 for sidecars, Ollama 0.24.0 and Kong 3.9.3. Consul cannot be downgraded.
+      minor_changes:
+        - Preflight checks downloads, the apt sources of new hosts, and ``platform_address``.
+        - The collection no longer installs ``community.docker`` and ``community.rabbitmq``.
+        - base - the role keeps a running time service, accepts ``base_time_servers``, and verifies the clock.
+        - new_inventory - new options for SSH addresses, a bastion and a Kong pair. Three or more hosts always get monitoring.
+      security_fixes:
+        - With Fabio 1.7.3, a double-encoded path could reach a service that the gateway had not authorized.
+        - docker - the role installs ``apparmor`` where the kernel enables it. Without the package, containers ran unconfined.
+      bugfixes:
+        - A CA rotation updates the agents and the services that load the CA only at startup. A password rotation updates the agents and workers.
+        - Applications receive paths such as ``report%231`` unchanged.
+        - Files that the modules write survive a power cut.
+        - Playbooks stop if the controller's CA, signing key or applications key is missing or differs from the deployed one.
+        - Restores, recoveries, replacements and rotations validate their options, hosts and data first.
+        - The playbook ``rebuild`` restores the data before it starts agents and applications.
+        - The playbook ``recover`` recovers each application's Redis, and ``replace_host`` removes the old Swarm node.
+        - The playbook ``site`` stops before a lower RabbitMQ or Redis limit deletes data.
+        - base - the role no longer overrides Redis's ``vm.overcommit_memory``.
+        - consul - ``.consul`` resolves on Debian 12's cloud images, and when systemd-resolved has a global DNS server.
+        - failover - process faults no longer make Patroni's watchdog reset the host.
+        - neo4j - a restore no longer takes ``-e restore_replace_data=false`` for consent.
+        - patroni - a promotion waits for a slow backup repository twice instead of 5 times.
+        - redis - the old master accepts no writes during a Sentinel switchover. Such writes were lost.
+  0.2.0:
+    release_date: "2026-12-29"
+    changes:
+      release_summary: >-
+        The collection installs and operates the whole platform on one, three or more hosts. Two releases report this version, commits ``f2d8f8c`` and
+        ``b4c154f0``. Of the security fixes, ``f2d8f8c`` has only the one for tarballs.
+      major_changes:
+        - Agents have an OpenAI-compatible API with usage limits, erasure and memory. Models run on Ollama or llama-server.
+        - Encrypted backups go to S3-compatible storage. ``rebuild`` restores a whole platform, and ``recover`` restores a lost quorum.
+        - New roles provide metrics, alerts, dashboards, traces, central logs, a status page, a firewall, Chroma, Qdrant and Neo4j.
+        - The playbook ``new_inventory`` writes a complete inventory, and ``site`` works from an installed collection.
+        - The playbooks ``migrate.*`` move an existing platform's stores and traffic, with a rollback.
+        - The variable ``applications`` runs the services of Compose files with the platform's stores.
+      minor_changes:
+        - Components that share a host divide its memory.
+        - Each partition has backlog queues, so that one tenant's tasks do not delay another's.
+        - The lab has three hosts. ``make lab SIZE=full`` creates 32, and the former migration demo is ``make migration-demo-large``.
+      breaking_changes:
+        - An installed collection no longer has the playbooks ``backup.<component>`` and ``restore.<component>``. The paths in a checkout are unchanged.
+      security_fixes:
+        - A tarball that was built from a checkout contained its inventories and their secrets.
+        - An empty or null ``consumers``, ``tenants``, ``routes``, ``hosts`` or ``methods`` in ``gateway_routes`` meant "all" and is now rejected.
+        - Chroma and Ollama accept only the certificates of hosts in their client groups.
+        - Configuration files and key digests no longer reach journals, diffs or failure bundles.
+        - Paths with an encoded slash, a control character or a dot segment get 400. They bypassed a consumer's ``routes``.
+        - Task IDs and Redis keys belong to a tenant. Another tenant's ID is reported as ``pending``, like an unknown ID.
+        - >-
+          With consumers, agents serve only requests that the load balancers have signed, over HTTP and gRPC. Before, Fabio and the agents' ports needed
+          no key, and with Kong the header ``Connection`` removed a caller's tenant restriction.
+        - grafana - a new server never has the password ``admin``.
+        - pki - the CA no longer signs names or extensions that a host adds to its request.
+      bugfixes:
+        - agent - chat fields that were ignored now take effect or get 400, and a client's mistake gets a 4xx status instead of 502.
+        - chroma - a replaced shard is unavailable until it is restored. Before, it returned no passages as a success.
+        - migration - each switch, rollback and finish compares both sides first. Before, new objects were lost silently.
+        - neo4j - an interrupted restore no longer brings back partly deleted data.
+        - prometheus - ``RequestsFail`` and ``AnswersFail`` fire at low traffic.
+  0.1.0:
+    release_date: "2026-11-26"
+    changes:
+      release_summary: >-
+        The first release, commit ``8e198f0``, installs Consul, RabbitMQ, Redis, PostgreSQL, the load balancers, the gateways, Docker Swarm, agents and
+        workers. It has playbooks for restarts, upgrades, scaling, backups and secret rotation, and a lab.
+      breaking_changes:
+        - Preflight does not treat Swarm managers as Fabio hosts. List those hosts in the group ``fabio``.

@@ -44,5 +44,5 @@ docs: $(VENV_STAMP) ## Regenerate the role READMEs and the reference pages
 	@$(BIN)/python -m tests.tools.docs
 site: $(VENV_STAMP) ## Build the manual as a website in .cache/site
 	@$(BIN)/mkdocs build --strict
-changelog: $(VENV_STAMP) ## Lint the changelog fragments
-	@$(BIN)/antsibull-changelog lint
+changelog: $(VENV_STAMP) ## Lint the changelog
+	@$(BIN)/antsibull-changelog lint-changelog-yaml --strict changelogs/changelog.yaml

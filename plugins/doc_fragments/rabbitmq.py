@@ -41,5 +41,5 @@ options:
     type: list
     elements: str
     default: []
-    version_added: "0.2.0"
+    version_added: "0.3.0"
 """

@@ -52,6 +52,7 @@ options:
   application_redis:
     description: The applications' Redis servers on this host.
     type: list
+    version_added: "0.3.0"
     elements: dict
     default: []
     suboptions:

@@ -5,7 +5,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: fabio_bypasses
 short_description: List the gateway routes that decide whether a request bypasses Fabio
-version_added: "0.2.0"
+version_added: "0.3.0"
 author: SutazAI platform team (@sutazai)
 description: >-
   Returns the routes in their order of precedence, up to the last route that does not lead to Fabio. A route leads to Fabio if one of its upstream

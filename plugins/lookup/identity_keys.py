@@ -16,6 +16,7 @@ options:
   unused:
     description: In a run without that check, states that no host uses a signing key, so that the lookup may create the file.
     type: bool
+    version_added: "0.3.0"
     default: false
 """
 

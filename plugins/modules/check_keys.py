@@ -5,7 +5,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: check_keys
 short_description: Fail if the controller lacks a key that the hosts use
-version_added: "0.2.0"
+version_added: "0.3.0"
 description:
   - Compares the CA, C(identity.keys) and C(applications.key) on the controller with the hosts' fingerprints. The role C(pki) runs this action.
   - Reads the variables C(platform_state_directory) and C(pki_ca_passphrase).

@@ -47,10 +47,12 @@ uses_resolved:
   description: Whether programs may query systemd-resolved, through C(/etc/resolv.conf) or its NSS module.
   returned: always
   type: bool
+  version_added: "0.3.0"
 bypasses_stub:
   description: Whether C(/etc/resolv.conf) links to the list of systemd-resolved's upstream servers.
   returned: always
   type: bool
+  version_added: "0.3.0"
 forwarder_installed:
   description: Whether dnsmasq is installed.
   returned: always

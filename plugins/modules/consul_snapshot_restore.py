@@ -28,6 +28,7 @@ options:
   accept_other_token:
     description: Whether to restore a snapshot that does not contain O(token). The token is invalid afterwards, so the module still fails.
     type: bool
+    version_added: "0.3.0"
     default: false
   binary:
     description: Path of the Consul binary, which is used to verify the snapshot.

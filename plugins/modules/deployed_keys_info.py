@@ -6,7 +6,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: deployed_keys_info
 short_description: Read the fingerprints of the keys that a host uses
-version_added: "0.2.0"
+version_added: "0.3.0"
 description:
   - Reads the certificates and the services' configuration files for M(sutazai.platform.check_keys). Returns no secret.
   - If the host is unreachable or its files cannot be read, the task succeeds and returns only C(msg).

@@ -32,9 +32,11 @@ options:
       - The SSH addresses of hosts that the controller does not reach at their addresses in O(hosts), in the same formats as O(hosts).
       - Each address is C([user@]host[:port]), and sets the host's C(ansible_user), C(ansible_host) and C(ansible_port).
     type: raw
+    version_added: "0.3.0"
   bastion:
     description: An SSH jump host, as C([user@]host[:port]), through which the controller reaches all hosts.
     type: str
+    version_added: "0.3.0"
   user:
     description: The SSH user for Ansible. Defaults to the user in your SSH configuration.
     type: str
@@ -49,6 +51,7 @@ options:
   gateway:
     description: The API gateway, V(envoy) or V(kong). Defaults to Envoy. Kong runs on two hosts, and its default package needs Debian 12 on x86_64.
     type: str
+    version_added: "0.3.0"
   alert_webhook:
     description: A URL that receives alerts. Without it, alerts appear only on the status page, and a single host gets no monitoring.
     type: str

@@ -109,6 +109,7 @@ archive_id:
   description: Name of the archive's directory in the repository, such as C(17-1).
   returned: always
   type: str
+  version_added: "0.3.0"
 archive_first:
   description: First WAL segment in the archive.
   returned: always

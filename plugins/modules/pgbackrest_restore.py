@@ -48,14 +48,17 @@ options:
   target_timeline:
     description: Timeline to recover. Use V(latest), V(current) (the timeline of the backup) or a timeline number.
     type: str
+    version_added: "0.3.0"
     default: latest
   members:
     description: The position of each member, by host, as M(sutazai.platform.postgresql_wal_position) returns it.
     type: dict
+    version_added: "0.3.0"
     default: {}
   accept_data_loss:
     description: Whether to restore as far as the WAL archive allows, if the target cannot be reached.
     type: bool
+    version_added: "0.3.0"
     default: false
 attributes:
   check_mode: {support: full, description: Selects the backup but copies nothing.}
@@ -89,14 +92,17 @@ timeline:
   description: The value for O(sutazai.platform.postgresql_recovery#module:target_timeline).
   returned: success
   type: str
+  version_added: "0.3.0"
 minimum_lsn:
   description: The value for O(sutazai.platform.postgresql_recovery#module:minimum_lsn).
   returned: success
   type: str
+  version_added: "0.3.0"
 data_loss:
   description: Why the restore is short. Empty unless O(accept_data_loss) was needed.
   returned: success
   type: str
+  version_added: "0.3.0"
 target:
   description: The target time in PostgreSQL's timestamp format. Empty if no target time was set.
   returned: success

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: pgbackrest_verify
 short_description: Verify the files of a pgBackRest backup
-version_added: 0.2.0
+version_added: 0.3.0
 author: SutazAI platform team (@sutazai)
 description:
   - Fails if a file of the backup is damaged or missing, including the files that the backup shares with earlier backups.

@@ -45,6 +45,7 @@ options:
       LSN of a commit, as M(sutazai.platform.pgbackrest_restore) returns it. The module fails if the recovery has neither replayed that commit nor
       stopped at O(target_time).
     type: str
+    version_added: "0.3.0"
     default: ""
   wait_seconds:
     description: Timeout for the recovery.

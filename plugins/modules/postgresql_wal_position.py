@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: postgresql_wal_position
 short_description: Report the last commit in a PostgreSQL data directory
-version_added: 0.2.0
+version_added: 0.3.0
 author: SutazAI platform team (@sutazai)
 description:
   - Reads the WAL of a running or stopped member, so that M(sutazai.platform.pgbackrest_restore) can detect that the end of the archive is missing.

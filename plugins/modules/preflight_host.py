@@ -31,17 +31,17 @@ options:
     type: list
     elements: str
     default: []
-    version_added: "0.2.0"
+    version_added: "0.3.0"
   artifact_root:
     description: Directory that contains the installed artifacts.
     type: path
     default: /opt/sutazai
-    version_added: "0.2.0"
+    version_added: "0.3.0"
   downloads:
     description: Downloads to test instead of collecting the state. Set by the action plugin.
     type: list
     elements: dict
-    version_added: "0.2.0"
+    version_added: "0.3.0"
     suboptions:
       url: {description: URL of the file., type: str, required: true}
       proxy: {description: URL of the HTTP proxy., type: str, default: ""}
@@ -50,7 +50,7 @@ options:
   apt:
     description: Tests the apt sources instead of collecting the state. Set by the action plugin for a new host.
     type: dict
-    version_added: "0.2.0"
+    version_added: "0.3.0"
     suboptions:
       packages: {description: The sources are tested only if one of these packages is missing., type: list, elements: str, required: true}
       settings: {description: Additional apt configuration., type: str, required: true}
@@ -116,10 +116,12 @@ apt_error:
   description: The error if no apt source responds, or an empty string.
   returned: when O(apt) is set
   type: str
+  version_added: "0.3.0"
 download_errors:
   description: The error of each of O(downloads), or an empty string.
   returned: when O(downloads) is set
   type: list
+  version_added: "0.3.0"
   elements: str
 clock:
   description: Offset of the host's clock from the controller's clock, in seconds. Positive if the host is ahead.

@@ -25,7 +25,7 @@ options:
   new_limit:
     description: A memory limit to compare with the data of the server. The result is RV(limit_problem).
     type: dict
-    version_added: "0.2.0"
+    version_added: "0.3.0"
     suboptions:
       maxmemory:
         description: The limit in the notation of C(redis.conf), or a percentage of RV(memory_bytes), such as V(60%).
@@ -64,7 +64,7 @@ limit_problem:
   description: Why O(new_limit) is unsafe. Empty unless the limit drops, and the data is larger than the limit or has an unknown size.
   returned: always
   type: str
-  version_added: "0.2.0"
+  version_added: "0.3.0"
 data_files:
   description: Snapshots and append-only files in the data directory.
   returned: always

@@ -49,7 +49,7 @@ options:
     type: list
     elements: dict
     default: []
-    version_added: "0.2.0"
+    version_added: "0.3.0"
   user:
     description: System user that runs the temporary server.
     type: str

@@ -1,6 +1,6 @@
-"""Installs the released commit and upgrades it to HEAD while clients write. It runs only when it is named: pytest -s tests/e2e/upgrade.py
+"""Installs each released commit and upgrades it to HEAD while clients write. It runs only when it is named: pytest -s tests/e2e/upgrade.py
 
-No other lab may be up. The upgrade changes Docker's configuration, so it also shows that site.yml restarts the agent hosts safely.
+No other lab may be up. An upgrade that changes Docker's settings also shows that site.yml restarts the agent hosts safely.
 The platform has API keys, and one agent has a backlog of tasks during the whole upgrade.
 """
 
@@ -21,7 +21,10 @@ from lab import inventory, settings
 from tests.e2e.conftest import CHECKOUT
 from tests.e2e.ledger import RETRY_AFTER_SECONDS, Edge, Ledger, eventually
 
-RELEASED = "f2d8f8c"
+#: Both commits report version 0.2.0.
+RELEASES = ("f2d8f8c", "b4c154f0")
+#: The releases whose Docker settings differ from those of HEAD.
+RESTARTS_DOCKER = {"f2d8f8c"}
 REQUEST_PATH = "tests/e2e/platform_hosts.yml"
 VIP_INDEX = 60
 KEY, OTHER_KEY = secrets.token_hex(32), secrets.token_hex(32)
@@ -41,9 +44,9 @@ def make(lab: settings.Settings, target: str) -> None:
 
 
 @pytest.fixture
-def lab(tmp_path):
+def lab(tmp_path, release):
     output("git", "clone", CHECKOUT, tmp_path / "clone")
-    output("git", "-C", tmp_path / "clone", "checkout", RELEASED)
+    output("git", "-C", tmp_path / "clone", "checkout", release)
     hosts = yaml.safe_load((tmp_path / "clone" / REQUEST_PATH).read_text())
     hosts["all"]["vars"]["celery_inference_service_seconds"] = 0.5
     hosts["all"]["children"]["gateways"]["vars"]["gateway_routes"]["consumers"] = [
@@ -103,7 +106,8 @@ def docker_start_times(lab: settings.Settings) -> set[str]:
     return {output("docker", "exec", lab.container(host), *show) for host in ("agent-1", "agent-2")}
 
 
-def test_an_upgrade_from_the_released_commit_fails_no_request(lab):
+@pytest.mark.parametrize("release", RELEASES)
+def test_an_upgrade_from_the_released_commit_fails_no_request(lab, release):
     make(lab, "lab")
     before = docker_start_times(lab)
     with clients(lab) as ledger:
@@ -114,9 +118,10 @@ def test_an_upgrade_from_the_released_commit_fails_no_request(lab):
         make(lab, "lab")
         ledger.wait_for_service()
     backlog.finish()
-    print(f"\nupgrade from {RELEASED}: {ledger.figures()}; {len(backlog.accepted)} tasks in the backlog")
+    print(f"\nupgrade from {release}: {ledger.figures()}; {len(backlog.accepted)} tasks in the backlog")
     assert ledger.losses() == {}
     assert ledger.failed == backlog.failed == []
     assert [task_id for task_id in backlog.accepted if result(ledger.edge, task_id).get("output") != task_id] == []
     assert result(dataclasses.replace(ledger.edge, key=OTHER_KEY), backlog.accepted[0])["status"] == "pending"
-    assert before.isdisjoint(docker_start_times(lab))
+    if release in RESTARTS_DOCKER:
+        assert before.isdisjoint(docker_start_times(lab))

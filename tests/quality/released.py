@@ -15,6 +15,8 @@ from typing import Any
 import yaml
 
 RECORD = Path(__file__).with_suffix(".txt")
+#: The last release, which the record describes: commit b4c154f0.
+VERSION = "0.2.0"
 #: Plugins by the folder that they are in. The others, such as connection plugins, have no options of their own.
 PLUGINS = ("modules", "filter", "lookup", "callback")
 #: The playbooks that users run. Those in playbooks/parts/ are only imported, and may move.

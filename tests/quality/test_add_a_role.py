@@ -123,7 +123,7 @@ def records(root: Path) -> None:
     """The last step, which Tree does not check."""
     change(root, "tests/tools/suites.py", "NEVER = {\n", 'NEVER = {\n    "motd": "an example",\n')
     change(root, "docs/lookup/glossary.md", "| Flower |", "| motd | `motd` | MIT |\n| Flower |")
-    write(root, "changelogs/fragments/motd.yml", "minor_changes: [Add the role motd.]\n")
+    write(root, "changelogs/changelog.yaml", "releases: {1.0.0: {changes: {minor_changes: [Add the role motd.]}}}\n")
 
 
 NOT_THERE = "meta/components.yml has motd, but there is no roles/motd."

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import re
+import shutil
 import subprocess
 import tarfile
 
 import yaml
 
-from tests.quality.project import CHECKOUT, load_yaml, roles, tracked
+from tests.quality.project import CHECKOUT, load_yaml, roles, text_of, tracked
 from tests.tools import docs
 from tests.tools.molecule import role_of
 
@@ -17,11 +18,13 @@ def test_reference_pages_are_up_to_date():
     assert docs.stale() == [], "run `make docs`"
 
 
-def test_changelog_is_that_of_its_releases():
-    """CHANGELOG.md is made by `antsibull-changelog release`; between releases the fragments wait."""
-    releases = (load_yaml(CHECKOUT / "changelogs/changelog.yaml") or {}).get("releases") or {}
-    text = (CHECKOUT / "CHANGELOG.md").read_text(encoding="utf-8")
-    assert [version for version in releases if f"v{version}" not in text.replace("\\", "")] == []
+def test_the_changelog_is_up_to_date(tmp_path):
+    shutil.copytree(CHECKOUT / "changelogs", tmp_path / "changelogs")
+    shutil.copy(CHECKOUT / "galaxy.yml", tmp_path)
+    subprocess.run(["antsibull-changelog", "generate"], cwd=tmp_path, check=True)
+    generated = (tmp_path / "CHANGELOG.md").read_text(encoding="utf-8")
+    assert text_of("CHANGELOG.md") == generated, "run `antsibull-changelog generate`"
+    assert list(CHECKOUT.glob("changelogs/fragments/*")) == [], "put the entries into changelogs/changelog.yaml"
 
 
 def test_collections_are_named_once_and_alike():
@@ -31,8 +34,8 @@ def test_collections_are_named_once_and_alike():
     assert listed == galaxy
 
 
-def test_every_collection_that_is_used_is_a_dependency():
-    galaxy = set(load_yaml(CHECKOUT / "galaxy.yml")["dependencies"]) | {"ansible.builtin", "sutazai.platform"}
+def test_the_dependencies_are_the_collections_that_are_used():
+    galaxy = set(load_yaml(CHECKOUT / "galaxy.yml")["dependencies"]) | {"ansible.builtin"}
     used = set()
     for name in tracked():
         if name.endswith(".yml") and name.startswith(("roles/", "playbooks/", "inventories/production/")):
@@ -41,7 +44,7 @@ def test_every_collection_that_is_used_is_a_dependency():
                 re.findall(r"\b((?:(?:ansible|community|grafana)\.[a-z]+|prometheus\.prometheus))\.[a-z_]+\b", text)
             )
     used -= {"ansible.cfg"}
-    assert sorted(used - galaxy) == []
+    assert used == galaxy
 
 
 def test_a_scenario_is_variables_only_and_every_role_has_one():

@@ -7,6 +7,7 @@ from packaging.specifiers import SpecifierSet
 from packaging.version import Version
 
 from tests.quality.project import CHECKOUT, ROLES, load_yaml, roles
+from tests.quality.released import VERSION
 
 
 def test_every_newer_ansible_may_install_it():
@@ -31,5 +32,5 @@ def test_only_the_secret_itself_is_hidden(role):
 
 def test_the_version_is_above_the_last_release():
     """ansible-galaxy installs nothing over a collection of the same version."""
-    released = load_yaml(CHECKOUT / "changelogs/changelog.yaml")["releases"]
-    assert Version(load_yaml(CHECKOUT / "galaxy.yml")["version"]) > max(map(Version, released))
+    releases = load_yaml(CHECKOUT / "changelogs/changelog.yaml")["releases"]
+    assert Version(load_yaml(CHECKOUT / "galaxy.yml")["version"]) == max(map(Version, releases)) > Version(VERSION)

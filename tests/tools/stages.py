@@ -62,7 +62,7 @@ def lint_quickly() -> list[Step]:
         Step("ruff check", ["ruff", "check", "."]),
         Step("ruff format", ["ruff", "format", "--check", "."]),
         Step("shellcheck", ["shellcheck", *shell_files()]),
-        Step("changelog", ["antsibull-changelog", "lint"]),
+        Step("changelog", ["antsibull-changelog", "lint-changelog-yaml", "--strict", "changelogs/changelog.yaml"]),
         Step("mkdocs", ["mkdocs", "build", "--strict"]),
         Step("yamllint", ["yamllint", "--strict", "."]),
     ]
