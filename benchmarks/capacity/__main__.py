@@ -1,7 +1,9 @@
 """Measure the throughput of the whole platform, and the CPU time per request in each layer.
 
 Needs a lab with the request path: `LAB_MORE_HOSTS=tests/e2e/platform_hosts.yml make lab`.
-Monitoring and tracing are stopped during the run.
+Monitoring and tracing are stopped during the run. Requests use the echo backend.
+The rate starts at 50 requests per second and rises by 25 % every 8 s, while 99.9 % succeed with a p99 of at most 200 ms.
+The baseline is FastAPI and Celery with default settings, without TLS, replication or history.
 """
 
 from __future__ import annotations
@@ -18,16 +20,17 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-from benchmarks.common import plain, vegeta
+from benchmarks.capacity import plain
+from benchmarks.common import vegeta
 from benchmarks.common.load import LAYERS, WAIT, Subject, carries, layer_in_lab, rising, unwatched
 from benchmarks.common.processes import spending
-from benchmarks.common.report import WITHDRAWN, keep, paragraphs, say, table
+from benchmarks.common.report import LOGS, keep, paragraphs, say, table
 from benchmarks.common.request_path import Lab
 from tests.integration import rabbitmq_servers
 from tests.tools import runtime
 from tests.tools.servers import built
 
-RESULTS = Path(__file__).resolve().parent
+RESULTS = LOGS / "capacity"
 KINDS = {"Waits for the result": WAIT, "Asynchronous (202)": "respond-async"}
 IDLE_SECONDS = 30
 
@@ -75,7 +78,7 @@ def under_load(done: dict[str, Any]) -> str:
 def page(done: dict[str, Any]) -> str:
     cores = [[layer, f"{done['idle'][layer]:.3f}"] for layer in LAYERS if done["idle"].get(layer, 0) > 0]
     return paragraphs(
-        under_load(done) if plain.NAME in done else WITHDRAWN.format("throughput and latency"),
+        under_load(done),
         f"CPU usage of the {done['hosts']} hosts without any requests:",
         table(["Layer", "CPU cores"], [*cores, ["**Total**", f"**{sum(done['idle'].values()):.3f}**"]]),
     )

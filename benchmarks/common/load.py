@@ -60,7 +60,7 @@ def layer_in_lab(process: Process) -> str | None:
 
 @contextlib.contextmanager
 def unwatched(lab: Lab) -> Iterator[None]:
-    """Stops monitoring and tracing. benchmarks/watching measures their overhead."""
+    """Stops monitoring and tracing."""
     with contextlib.ExitStack() as stack:
         if lab.members("tracing"):
             edge = functools.partial(lab.play, "capacity", "playbooks/gateway.yml", "--tags=haproxy")

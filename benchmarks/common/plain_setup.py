@@ -1,4 +1,4 @@
-"""What people set up instead of the platform: FastAPI and Celery with their defaults. benchmarks/common/plain.py runs it."""
+"""What people set up instead of the platform: FastAPI and Celery with their defaults. benchmarks/capacity/plain.py runs it."""
 
 import os
 

@@ -11,13 +11,6 @@ from typing import Any
 
 ROOT = Path(__file__).resolve().parents[2]
 LOGS = ROOT / ".cache" / "benchmarks"
-#: A benchmark replaces the text between these lines of its README.md.
-BEGIN, END = "<!-- begin of generated results -->", "<!-- end of generated results -->"
-#: For results that lack these figures. The next run replaces it.
-WITHDRAWN = (
-    "The {} figures were withdrawn and have not been measured again: they came from a shortcut for the zero-delay echo backend, "
-    "which the worker no longer has."
-)
 
 
 def say(text: str) -> None:
@@ -44,17 +37,9 @@ def kept(directory: Path) -> dict[str, Any]:
 
 
 def keep(directory: Path, runs: Any, results: str) -> None:
-    """Writes runs.json, and puts `results` into README.md."""
+    """Writes the raw figures to runs.json, and their tables to results.md."""
+    directory.mkdir(parents=True, exist_ok=True)
     (directory / "runs.json").write_text(json.dumps(runs, indent=1) + "\n", encoding="utf-8")
-    readme = directory / "README.md"
-    before, _, rest = readme.read_text(encoding="utf-8").partition(BEGIN)
     measured = f"Last run on {datetime.now(UTC):%Y-%m-%d}, on one machine with {os.cpu_count()} CPU cores."
-    readme.write_text(before + paragraphs(BEGIN, measured, results, END) + rest.partition(END)[2], encoding="utf-8")
-
-
-def write_json(path: Path, result: dict[str, Any]) -> None:
-    """For benchmarks whose README.md is written by hand."""
-    load = [round(value, 2) for value in os.getloadavg()]
-    result = {"date": f"{datetime.now(UTC):%Y-%m-%d %H:%M} UTC", "cores": os.cpu_count(), "load_after": load, **result}
-    path.write_text(json.dumps(result, indent=2) + "\n", encoding="utf-8")
-    say(f"{path.relative_to(ROOT)}: {json.dumps(result)}")
+    (directory / "results.md").write_text(paragraphs(measured, results) + "\n", encoding="utf-8")
+    say(f"The results are in {directory / 'results.md'}.")

@@ -10,13 +10,12 @@ import json
 import os
 import statistics
 from collections.abc import Iterable
-from pathlib import Path
 from typing import Any
 
-from benchmarks.common.failover import Row, run
-from benchmarks.common.report import ROOT, keep, say, table
+from benchmarks.common.report import LOGS, ROOT, keep, say, table
+from benchmarks.failover.rows import Row, run
 
-RESULTS = Path(__file__).resolve().parent
+RESULTS = LOGS / "failover"
 
 
 def restart(component: str, bar: float = 2) -> Row:

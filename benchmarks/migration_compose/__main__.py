@@ -13,16 +13,15 @@ import ssl
 import sys
 import time
 from collections import Counter
-from pathlib import Path
 from typing import Any
 
 from benchmarks.common.hosts import Hosts
-from benchmarks.common.report import ROOT, keep, paragraphs, say, table
+from benchmarks.common.report import LOGS, ROOT, keep, paragraphs, say, table
 from benchmarks.migration_compose.company import OLD, Company
 from benchmarks.migration_compose.writers import Endpoint, Writer
 from lab.installed import VIP_INDEX
 
-RESULTS = Path(__file__).resolve().parent
+RESULTS = LOGS / "migration_compose"
 ROWS, KEYS = 100_000, 20_000
 STORES = {"rows": "PostgreSQL", "invoices": "PostgreSQL, new table", "keys": "Redis", "messages": "RabbitMQ"}
 NEW_TABLE = "CREATE TABLE invoices (number bigserial PRIMARY KEY, reference text NOT NULL UNIQUE);"
@@ -149,7 +148,7 @@ def main() -> None:
     keep(RESULTS, run, page(run))
     if any(each["lost"] or each["different"] for each in demo.checks):
         sys.exit("Data was lost, or the sides differ. See the checks above.")
-    say(f"No acknowledged write was lost. The results are in {RESULTS.relative_to(ROOT)}/README.md.")
+    say("No acknowledged write was lost.")
 
 
 if __name__ == "__main__":

@@ -1,4 +1,7 @@
-"""`python -m benchmarks.migration_stores chroma|neo4j SIZE`: measures the write pause of a switch and its rollback on real servers."""
+"""Measure the write pause of a Chroma or Neo4j migration and its rollback, on loopback.
+
+Set CHROMA_WHEEL to the chromadb wheel, or NEO4J_LIB to the `lib` directory of Neo4j.
+"""
 
 from __future__ import annotations
 

@@ -1,20 +1,22 @@
-"""Measure budgets, cancellation, and streams during kills. Needs the three-host lab. Rows that you do not name keep their results."""
+"""Measure budgets, cancellation, and streams during kills.
+
+Needs the three-host lab. Rows that you do not name keep their results.
+"""
 
 from __future__ import annotations
 
 import argparse
-from pathlib import Path
 from statistics import median
 from typing import Any
 
 from benchmarks.common.model_client import COMPLETE
 from benchmarks.common.model_rows import Row, run_rows
-from benchmarks.common.report import paragraphs, table
+from benchmarks.common.report import LOGS, paragraphs, table
 from benchmarks.model_control.budget import REFUSED, budget
 from benchmarks.model_control.cancel import cancel
 from benchmarks.model_control.streams import DIFFERENT, SHORT, real_streams, streams
 
-RESULTS = Path(__file__).resolve().parent
+RESULTS = LOGS / "model_control"
 ROWS: dict[str, Row] = {"budget": budget, "cancel": cancel, "streams": streams, "real-streams": real_streams}
 MODELS = {"streams": "stub", "real-streams": "SmolLM2-135M"}
 

@@ -101,7 +101,7 @@ class Run:
     async def kill(
         self, name: str, kill: Callable[[ModelLab, str], None], choose: Callable[[ModelLab], str] | None
     ) -> None:
-        """Without `choose`, the host with the busiest model server. README.md defines each kill's hits."""
+        """Without `choose`, the host with the busiest model server. A hit is a stream, connection or slot that was in use at the kill."""
         host = await asyncio.to_thread(choose, self.lab) if choose else ""
         async with asyncio.timeout(WAIT_SECONDS):
             while len(self.with_text()) < REAL_CLIENTS / 2:

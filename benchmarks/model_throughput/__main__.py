@@ -1,20 +1,22 @@
-"""Measure the model API's throughput, CPU cost and scaling. Needs the three-host lab. Rows that you do not name keep their results."""
+"""Measure the model API's throughput, CPU cost and scaling.
+
+Needs the three-host lab. Rows that you do not name keep their results.
+"""
 
 from __future__ import annotations
 
 import argparse
 from collections.abc import Callable
-from pathlib import Path
 from statistics import mean, median
 from typing import Any
 
 from benchmarks.common.model_rows import Row, run_rows
-from benchmarks.common.report import paragraphs, table
+from benchmarks.common.report import LOGS, paragraphs, table
 from benchmarks.model_throughput.cpu import cpu
 from benchmarks.model_throughput.hosts import hosts
 from benchmarks.model_throughput.real_model import batching, overhead, prefix
 
-RESULTS = Path(__file__).resolve().parent
+RESULTS = LOGS / "model_throughput"
 ROWS: dict[str, Row] = {"batching": batching, "overhead": overhead, "prefix": prefix, "cpu": cpu, "hosts": hosts}
 
 

@@ -11,9 +11,8 @@ import os
 import sys
 import time
 from datetime import UTC, datetime
-from pathlib import Path
 
-from benchmarks.common.report import ROOT, say
+from benchmarks.common.report import LOGS, ROOT, say
 from tests.integration.postgresql_server import (
     LockWaits,
     Place,
@@ -24,7 +23,7 @@ from tests.integration.postgresql_server import (
     start,
 )
 
-RESULTS = Path(__file__).resolve().parent
+RESULTS = LOGS / "partition"
 DECLARATION = {
     "table": "events",
     "key": "tenant_id",
@@ -116,6 +115,7 @@ def main() -> None:
         place.close()
     finally:
         server.stop()
+    RESULTS.mkdir(parents=True, exist_ok=True)
     path = RESULTS / f"{arguments.name}.json"
     path.write_text(json.dumps(result, indent=2) + "\n", encoding="utf-8")
     lost = [run for run in ("uninterrupted", "killed_half_way") if any(result[run]["rows_compared"].values())]

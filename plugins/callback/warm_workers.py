@@ -16,7 +16,7 @@ description:
     playbook starts.
   - It also caches compiled templates in Ansible's temporary directory for the duration of the run, so that workers do not compile them again.
   - It changes nothing on the managed hosts unless O(cache_bytecode_on_hosts) is set.
-  - It reduces the controller's CPU time in runs with many hosts. See C(benchmarks/) for measurements.
+  - It reduces the controller's CPU time in runs with many hosts.
   - It relies on internals of Ansible and Jinja, and is meant for the lab and for tests.
 requirements:
   - enabled in C(callbacks_enabled)

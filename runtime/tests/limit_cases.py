@@ -1,4 +1,4 @@
-"""For each limit, a request of any size in that limit's unit. test_limits.py and benchmarks/limits send them."""
+"""For each limit, a request of any size in that limit's unit."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 ---
 # What CI injects: one fault per component. Losses and healing are judged; the gap is only measured here, since it depends on the machine
-# (benchmarks/failover has the figures).
+# (docs/understand/results.md has the figures).
 failover_tests:
   - {component: consul, fault: kill_process}
   - {component: redis, fault: kill_process}

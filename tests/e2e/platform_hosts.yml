@@ -2,7 +2,7 @@
 # For LAB_MORE_HOSTS: all that the request path has beside the four clusters (docs/understand/architecture.md). About 20 GiB of memory in all.
 all:
   vars:
-    # benchmarks/autoscaler has agents follow a queue, as their processors have little to do.
+    # The agents also scale with the queues' length, because they use little CPU in the lab.
     autoscaler_rules:
       ai-agent:
         min_replicas: 3

@@ -170,7 +170,7 @@ def again() -> list[str]:
     problems += restarted(before)
     if lab().size == "small":
         problems += [f"the role {role} was not applied" for role in sorted(suites.EVERY_RUN - played.roles)]
-    # Printed, not judged: a wall clock on a shared machine says little about one run. `python -m benchmarks.lab warm` measures it.
+    # Printed, not judged: a wall clock on a shared machine says little about one run.
     first = first_run_seconds()
     print(f"\nsecond run: {played.seconds:.0f} s; first run: {f'{first:.0f} s' if first else 'not measured'}")
     return problems

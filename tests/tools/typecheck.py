@@ -15,17 +15,7 @@ UNTYPED = CHECKOUT / "tests" / "untyped.txt"
 COLLECTION = ".ansible/collections/ansible_collections/sutazai/platform"
 #: These files run in the runtime's virtual environment and import its packages.
 IN_RUNTIME_VENV = {
-    f"benchmarks/{name}.py"
-    for name in (
-        "answers/measure",
-        "common/plain_setup",
-        "fairness/measure",
-        "growth/__main__",
-        "limits/measure",
-        "memory/__main__",
-        "models/__main__",
-        "workers/measure",
-    )
+    f"benchmarks/{name}.py" for name in ("agent_growth/__main__", "common/plain_setup", "memory_search/__main__")
 }
 
 

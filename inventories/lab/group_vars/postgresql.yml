@@ -1,5 +1,5 @@
 ---
-# The shortest failover that Consul allows (ttl 20 s, loop 5 s): what the figures in benchmarks/failover/ were measured with.
+# The shortest failover that Consul allows (ttl 20 s, loop 5 s). The failover figures in docs/understand/results.md use it.
 patroni_rto_preset: fast
 
 # The agents' data, a range of tenants in each partition; two more than are used are kept ready. (A tenant's rows have the primary key

@@ -1,6 +1,6 @@
 from __future__ import annotations
 
-from benchmarks.common import failover
+from benchmarks.failover import rows
 from benchmarks.failover.__main__ import ROWS, median, page, summary
 
 
@@ -41,7 +41,7 @@ def test_a_missed_target_is_marked():
 
 
 def test_a_restart_and_a_scaling_are_commands(tmp_path, monkeypatch):
-    monkeypatch.setattr(failover, "ROOT", tmp_path)
+    monkeypatch.setattr(rows, "ROOT", tmp_path)
     strategy, restart = ROWS["redis-restart"].command(["a", "b"])[-1].splitlines()
     assert strategy.startswith("export ANSIBLE_STRATEGY=")
     assert restart == "ansible-playbook -i a -i b playbooks/rolling_restart.yml -e rolling_restart_component=redis"

@@ -1,7 +1,7 @@
 from __future__ import annotations
 
+from benchmarks.failover import rotation
 from benchmarks.failover.__main__ import ROWS
-from benchmarks.rotation import __main__ as rotation
 
 
 def test_the_way_back_accepts_what_is_in_force_now():

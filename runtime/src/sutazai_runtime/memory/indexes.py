@@ -35,7 +35,7 @@ INDEXES = """
 SELECT relname::text, indisvalid FROM pg_index JOIN pg_class ON pg_class.oid = indexrelid
 WHERE indrelid = 'passages'::regclass AND starts_with(relname, %s)
 """
-# With pgvector's default graph, the recall in benchmarks/memory stays below 0.95, even with ef_search = 800.
+# With pgvector's default graph, the recall in benchmarks/memory_search stays below 0.95, even with ef_search = 800.
 CREATE = sql.SQL("""
 CREATE INDEX CONCURRENTLY {} ON passages USING hnsw ({} halfvec_ip_ops) WITH (m = 32, ef_construction = 128)
 WHERE memory_id = {}

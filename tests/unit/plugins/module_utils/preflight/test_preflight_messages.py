@@ -1,4 +1,4 @@
-"""Every wrong inventory that preflight refuses, and what it says. `python -m benchmarks.preflight` prints the same cases.
+"""Every wrong inventory that preflight refuses, and what it says.
 
 Each case is a sound inventory with one thing changed, written to files and read by Ansible itself, without any connection.
 """
