@@ -39,7 +39,7 @@
           else 'returns HTTP ' ~ __registry_without.status | default(-1) ~ ' instead of 401 to an unauthenticated request'
           if __registry_without.status | default(-1) != 401
           else 'is missing these images: ' ~ __registry_missing | join(', ') }}.
-          Check `journalctl -u {{ __registry_unit }}`.
+          If the collection or the inventory has changed, run sutazai.platform.site. Otherwise, check `journalctl -u {{ __registry_unit }}`.
       vars:
         __registry_missing: >-
           {{ __registry_compared.results | default([]) | selectattr('failed', 'defined') | selectattr('failed') | map(attribute='item.name') | list }}
