@@ -86,6 +86,8 @@ def test_the_platform_is_recovered_from_its_least_suitable_host(platform):
         move_redis_master_from(survivor, "shop")
     text = uuid.uuid4().hex
     stores = application_data(platform, text)
+    nodes = [json.loads(on_host(host, "docker", "node", "inspect", "self"))[0] for host in lost]
+    lost_volumes = [label for node in nodes for label in node["Spec"]["Labels"] if label.startswith("volume.sutazai.")]
 
     with clients(timeout_seconds=10) as ledger:
         ledger.wait_for_service()
@@ -98,7 +100,12 @@ def test_the_platform_is_recovered_from_its_least_suitable_host(platform):
     assert not stores or f"For shop, {survivor} is promoted" in plan
 
     started = time.monotonic()
-    play("recover.yml", *option, "-e", re.findall(r"recover_confirm=recover-\w{8}", plan)[-1])
+    confirmed = (*option, "-e", re.findall(r"recover_confirm=recover-\w{8}", plan)[-1])
+    if lost_volumes:
+        assert "The node that held the volume" in refusal(*confirmed)
+        labels = " ".join(f"--label-add={label}=true" for label in lost_volumes)
+        platform.nodes[survivor].run(f"docker node update {labels} $(docker info --format '{{{{.Swarm.NodeID}}}}')")
+    play("recover.yml", *confirmed)
     print(f"\nrecover.yml took {time.monotonic() - started:.0f} s")
     assert [store for store, seen in application_data(platform, "later").items() if text in seen] == list(stores)
     losses = ledger.losses()

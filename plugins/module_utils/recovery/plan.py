@@ -36,7 +36,8 @@ UNSHARED = {
     "chroma": "The Chroma collections on {}. Restore a backup afterwards.",
     "qdrant": "The Qdrant shards that had replicas only on {}.",
     "grafana": "The users and dashboards that were created in Grafana on {}.",
-    "agents": "The applications' local volumes on {}.",
+    "agents": "The applications' local volumes on {}. If one was in use, the run stops before the deployment, so that you "
+    "can restore it.",
 }
 
 
