@@ -179,7 +179,8 @@ def plan(module: AnsibleModule, base: list[str]) -> dict[str, Any]:
         loss = restore_plan.data_loss(route, end, target, members, list(unreadable))
         if loss and not wanted["accept_data_loss"]:
             raise pgbackrest.Refused(
-                f"{loss} If a member still has the data, start that member and take a backup. To restore anyway and "
+                f"{loss} If a member still has the data, make sure that it runs, and take a backup with "
+                "sutazai.platform.backup -e backup_component=postgresql. To restore anyway and "
                 "lose all later transactions on every member, add -e restore_accept_data_loss=true."
             )
     except (pgbackrest.Refused, OSError) as reason:
