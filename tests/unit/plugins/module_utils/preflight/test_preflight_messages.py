@@ -592,7 +592,7 @@ CASES = [
         (
             "gateway_routes isn't set, so the gateways would have no routes",
             "variable gateway_routes",
-            "docs/run/routes.md",
+            "docs/lookup/gateway.md",
         ),
     ),
     Case(
