@@ -30,6 +30,14 @@ LONGEST = [
     f"tests/integration/test_{name}.py"
     for name in ("rabbitmq_scaling", "migration", "redis_scaling", "consul_scaling", "migration_postgresql_changes")
 ]
+#: The slow suite `operations`. Tests of restores, recoveries, rotations and access belong in every run instead.
+OPERATIONS = [
+    f"tests/integration/test_{name}.py"
+    for name in (
+        *("rolling_restart_edge", "rolling_upgrade", "rolling_upgrade_edge", "rolling_reboot", "drain_host", "status"),
+        *("drift_and_export", "monitoring_roles", "failover_probe", "python_environment", "bundle_actions", "tags"),
+    )
+]
 
 
 def tracked(*patterns: str) -> list[str]:
@@ -267,7 +275,7 @@ def integration_broker() -> list[Step]:
 
 
 def integration_alone() -> list[Step]:
-    others = [f"--ignore={path}" for path in (*TALK_TO_THE_LAB, STOPS_MEMBERS, *LONGEST)]
+    others = [f"--ignore={path}" for path in (*TALK_TO_THE_LAB, STOPS_MEMBERS, *LONGEST, *OPERATIONS)]
     return [
         pytest("modules against own servers", "-n", "4", "tests/integration", *others, *extra(), environment=servers())
     ]
@@ -275,6 +283,10 @@ def integration_alone() -> list[Step]:
 
 def integration_longest() -> list[Step]:
     return [pytest("scaling and migrations with own servers", "-n", "3", *LONGEST, *extra(), environment=servers())]
+
+
+def integration_operations() -> list[Step]:
+    return [pytest("routine operations", "-n", "3", *OPERATIONS, *extra(), environment=servers())]
 
 
 def molecule_stage(ci: bool = False) -> list[Step]:
@@ -333,6 +345,7 @@ def lanes(suites: Collection[str]) -> list[list[Part]]:
             Part("e2e", takeover),
             Part("e2e", no_hosts),
             *([Part("integration", integration_longest)] if with_servers else []),
+            *([Part("integration", integration_operations)] if "operations" in suites else []),
             *([Part("molecule", lambda: molecule_stage(ci=True))] if variants else []),
             *([Part("trial", trial), Part("trial", no_hosts)] if "trial" in suites else []),
             *([Part("clusters", lambda: clusters(large)), Part("clusters", no_hosts)] if large else []),

@@ -12,6 +12,7 @@ SUITES = {
     "faults": "each host killed in turn under load, a rolling restart of every component, and a CA rotation",
     "growth": "growth from 3 to 5 hosts under load",
     "manual": "the tutorial and the manual's other shell examples, on the three-host lab",
+    "operations": "the loopback tests of restarts, upgrades, reboots, status, drift, monitoring and bundles",
     "outages": "a rolling restart of Redis and a killed host, under load",
     "servers": "the longest integration tests: modules with the lab's servers, scaling of the clusters, and migrations",
     "services": "the end-to-end tests that stop or add a service on the three-host lab",

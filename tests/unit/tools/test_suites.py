@@ -36,6 +36,7 @@ def test_the_suites_run_every_step_of_the_lab(monkeypatch):
         for suite in suites.SUITES
     ]
     steps = [*stages.e2e(), *stages.integration_database(), *stages.integration_broker()]
+    steps += [*stages.integration_longest(), *stages.integration_operations()]
     assert {step.name for step in steps} <= set().union(*runs)
     assert all({"converge", "second run changes nothing", "the lab from end to end"} <= run for run in runs)
 
