@@ -1,5 +1,5 @@
 ---
-# Deploys the whole platform, one layer at a time. Each imported playbook can also run alone.
+# Deploys the whole platform, one layer at a time. Each layer also has its own playbook.
 # Every layer, component and role name is a tag. In the layer playbooks, put tags on listed roles and not on their play: Ansible validates the
 # arguments of listed roles under any tag, validation may need facts, and a tagged play gathers facts only for its own tags.
 - name: Check the inventory and the hosts
@@ -47,14 +47,18 @@
 - name: Deploy Fabio
   ansible.builtin.import_playbook: fabio.yml
   vars: *connection
-- name: Deploy the applications
-  ansible.builtin.import_playbook: applications.yml
+- name: Deploy the applications' stores
+  ansible.builtin.import_playbook: parts/applications/stores.yml
   vars: *connection
 - name: Deploy monitoring, logs and tracing
   ansible.builtin.import_playbook: observability.yml
   vars: *connection
 - name: Copy the backups to the bucket
   ansible.builtin.import_playbook: offsite.yml
+  vars: *connection
+# Last, so that a failing application or a lost volume leaves no host without monitoring and backups.
+- name: Deploy the applications' services
+  ansible.builtin.import_playbook: parts/applications/services.yml
   vars: *connection
 - name: Run the smoke test
   ansible.builtin.import_playbook: smoke_test.yml

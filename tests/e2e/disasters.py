@@ -103,6 +103,8 @@ def test_the_platform_is_recovered_from_its_least_suitable_host(platform):
     confirmed = (*option, "-e", re.findall(r"recover_confirm=recover-\w{8}", plan)[-1])
     if lost_volumes:
         assert "The node that held the volume" in refusal(*confirmed)
+        for host in lost:
+            assert on_host(host, "systemctl", "is-active", "prometheus-node-exporter").strip() == "active"
         labels = " ".join(f"--label-add={label}=true" for label in lost_volumes)
         platform.nodes[survivor].run(f"docker node update {labels} $(docker info --format '{{{{.Swarm.NodeID}}}}')")
     play("recover.yml", *confirmed)

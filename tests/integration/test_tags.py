@@ -14,11 +14,9 @@ from tests.integration.modules import run_ansible
 from tests.integration.noting_roles import Platform
 from tests.quality.project import CHECKOUT, ROLES, load_yaml, roles, text_of
 
-LAYERS = [
-    Path(play["ansible.builtin.import_playbook"]).stem
-    for play in load_yaml(CHECKOUT / "playbooks/site.yml")
-    if play["ansible.builtin.import_playbook"] != "preflight.yml"
-]
+IMPORTED = [Path(play["ansible.builtin.import_playbook"]) for play in load_yaml(CHECKOUT / "playbooks/site.yml")]
+#: A layer that site.yml imports in parts has the name of their folder.
+LAYERS = list(dict.fromkeys(path.parent.name or path.stem for path in IMPORTED if path.stem != "preflight"))
 #: Other roles use these; they are no part of the platform by themselves.
 HELPERS = set(components.table().included)
 COMPONENTS = sorted(set(roles()) - HELPERS)
@@ -128,6 +126,12 @@ def test_a_layers_tag_does_all_of_it(playbooks, layer):
 @pytest.mark.parametrize("name", RESTARTED)
 def test_what_is_restarted_by_a_name_is_set_up_by_it(playbooks, name):
     assert any("Verify: " in step for step in found(playbooks["site"], name))
+
+
+def test_a_failing_application_cannot_prevent_monitoring_and_backups(playbooks):
+    tags = [tags for play in playbooks["site"] for _task, tags in play.tasks if "always" not in tags]
+    first = next(index for index, each in enumerate(tags) if "application_services" in each)
+    assert [each for each in tags[first:] if not {"application_services", "smoke_test"} & set(each)] == []
 
 
 def test_the_manual_has_every_tag():
