@@ -60,4 +60,5 @@ nav:
       - lookup/glossary.md
   - Contribute:
       - contribute/lab.md
+      - contribute/molecule.md
       - contribute/decisions.md

@@ -1,12 +1,5 @@
 ---
-# Shared by every scenario; molecule/<role>/molecule.yml adds its hosts, their groups and the role's variables, nothing else.
-# A second scenario of a role is called molecule/<role>_<what>, with the role's name in its provisioner.env.MOLECULE_ROLE.
-# Roles that are looked at by the same tests say so with MOLECULE_TESTS: tests/e2e/test_<that>.py instead of test_<role>.py.
-# `make molecule SCENARIO=redis DEBIAN=12` runs one. The groups that mean something here:
-#   converge                    hosts that the scenario's role is applied to
-#   prepare_base, prepare_pki,  hosts that get these roles beforehand
-#   prepare_consul, prepare_patroni, prepare_rabbitmq, prepare_redis, prepare_runtime, prepare_haproxy, prepare_docker,
-#   prepare_swarm
+# Settings of every scenario; see docs/contribute/molecule.md.
 driver:
   name: default
 dependency:
@@ -38,7 +31,6 @@ provisioner:
   playbooks:
     create: ${MOLECULE_PROJECT_DIRECTORY}/.config/molecule/create.yml
     prepare: ${MOLECULE_PROJECT_DIRECTORY}/.config/molecule/prepare.yml
-    converge: ${MOLECULE_PROJECT_DIRECTORY}/.config/molecule/converge.yml
     verify: ${MOLECULE_PROJECT_DIRECTORY}/.config/molecule/verify.yml
     destroy: ${MOLECULE_PROJECT_DIRECTORY}/.config/molecule/destroy.yml
 verifier:

@@ -6,12 +6,12 @@
   tasks:
     - name: Remove the containers
       ansible.builtin.command:
-        argv: ["{{ ansible_playbook_python }}", -m, tests.tools.molecule, destroy]
+        argv: ["{{ ansible_playbook_python }}", -m, tests.tools.molecule_hosts, destroy]
         chdir: "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}"
         stdin: "{{ molecule_yml.platforms | to_json }}"
       changed_when: true
 
-    - name: Forget where they were
+    - name: Clear Molecule's list of hosts
       ansible.builtin.copy:
         content: "[]\n"
         dest: "{{ molecule_instance_config }}"

@@ -1,24 +1,26 @@
 ---
-- name: Ask the role itself
-  hosts: converge
+- name: Run the health checks of the roles in converge.yml
+  hosts: all
   become: true
-  gather_subset: [min, network, hardware, virtual]
   tasks:
-    - name: Verify by the role's own definition
+    - name: Run each role's health check on its hosts
       ansible.builtin.include_role:
-        name: "sutazai.platform.{{ __role }}"
+        name: "{{ __applied.1 }}"
         tasks_from: verify
-      when: __verify is file
-      vars:
-        __role: "{{ lookup('env', 'MOLECULE_ROLE') or lookup('env', 'MOLECULE_SCENARIO_NAME') }}"
-        __verify: "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}/roles/{{ __role }}/tasks/verify.yml"
+      loop: "{{ lookup('file', molecule_scenario_directory ~ '/converge.yml') | from_yaml | subelements('roles') }}"
+      loop_control:
+        loop_var: __applied
+        label: "{{ __applied.1 }}"
+      when:
+        - inventory_hostname in query('inventory_hostnames', __applied.0.hosts)
+        - (playbook_dir ~ '/../../roles/' ~ __applied.1 | split('.') | last ~ '/tasks/verify.yml') is file
 
-- name: Look at the hosts from outside
+- name: Test the hosts over SSH
   hosts: localhost
   connection: local
   gather_facts: false
   tasks:
-    - name: Run the role's testinfra tests
+    - name: Run the testinfra files that MOLECULE_TESTS names
       ansible.builtin.command:
         argv:
           - "{{ ansible_playbook_python }}"
@@ -27,11 +29,13 @@
           - --quiet
           - --inventory={{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}/.config/molecule/inventory
           - --inventory={{ lookup('env', 'MOLECULE_INVENTORY_FILE') | dirname }}
-          - tests/e2e/test_{{ lookup('env', 'MOLECULE_TESTS') or lookup('env', 'MOLECULE_SCENARIO_NAME') }}.py
+          - tests/e2e/test_{{ item }}.py
         chdir: "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}"
+      loop: "{{ lookup('env', 'MOLECULE_TESTS') | split }}"
       register: __testinfra
-      changed_when: false # the tests only read
+      failed_when: __testinfra.rc != 0 or __testinfra.stdout is not search('[0-9]+ passed') # skipped tests verify nothing
+      changed_when: false # the tests leave the configuration as it is
 
-    - name: Show what they say
+    - name: Print the test results
       ansible.builtin.debug:
-        msg: "{{ __testinfra.stdout_lines[-1] }}"
+        msg: "{{ dict(__testinfra.results | map(attribute='item') | zip(__testinfra.results | map(attribute='stdout_lines') | map('last'))) }}"

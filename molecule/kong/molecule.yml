@@ -1,14 +1,14 @@
 ---
-# No package registry has Kong: KONG_PACKAGE_URL and KONG_PACKAGE_SHA256 say where a package is.
+# The lab cannot download Kong. Set KONG_PACKAGE_URL and KONG_PACKAGE_SHA256 to those of a Debian package.
 platforms:
-  - name: molecule-gateway-1
-    groups: [prepare_base, prepare_pki, gateways, converge]
+  - name: molecule-kong-1
+    groups: [prepare_base, prepare_pki, gateways]
 provisioner:
   env:
     MOLECULE_TESTS: gateway
   inventory:
     group_vars:
-      converge:
+      gateways:
         kong_package_url: "{{ lookup('ansible.builtin.env', 'KONG_PACKAGE_URL') }}"
         kong_package_sha256: "{{ lookup('ansible.builtin.env', 'KONG_PACKAGE_SHA256') }}"
         kong_register_service: false

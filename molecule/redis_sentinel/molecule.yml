@@ -1,16 +1,15 @@
 ---
+# A master and two replicas, each with a sentinel.
 platforms:
-  - name: molecule-redis-1
-    groups: [prepare_base, prepare_pki, prepare_consul, consul_servers, redis, sentinels, converge]
-  - name: molecule-redis-2
-    groups: [prepare_base, prepare_pki, prepare_consul, redis, sentinels, converge]
-  - name: molecule-redis-3
-    groups: [prepare_base, prepare_pki, prepare_consul, redis, sentinels, converge]
+  - name: molecule-redis-sentinel-1
+    groups: [prepare_base, prepare_pki, prepare_consul, consul_servers, redis, sentinels]
+  - name: molecule-redis-sentinel-2
+    groups: [prepare_base, prepare_pki, prepare_consul, redis, sentinels]
+  - name: molecule-redis-sentinel-3
+    groups: [prepare_base, prepare_pki, prepare_consul, redis, sentinels]
 provisioner:
   env:
-    MOLECULE_ROLE: redis
-  playbooks:
-    side_effect: ${MOLECULE_PROJECT_DIRECTORY}/.config/molecule/side_effect_redis_sentinel.yml
+    MOLECULE_TESTS: redis_sentinel
   inventory:
     group_vars:
       redis:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-pytestmark = [pytest.mark.hosts("converge")]
+pytestmark = [pytest.mark.hosts("mesh")]
 FIRST_PORT, FIRST_ADMIN_PORT = 21000, 19000
 
 
@@ -22,12 +22,12 @@ def _mesh(platform):
 @pytest.fixture
 def api(platform):
     """The host whose service `api` the others call."""
-    return next(node for node in platform.group("converge") if sidecars(node)[0]["service"] == "api")
+    return next(node for node in platform.group("mesh") if sidecars(node)[0]["service"] == "api")
 
 
 @pytest.fixture
 def calling(platform):
-    return next(node for node in platform.group("converge") if sidecars(node)[0]["service"] == "caller")
+    return next(node for node in platform.group("mesh") if sidecars(node)[0]["service"] == "caller")
 
 
 def test_each_service_has_a_sidecar_that_starts_with_the_host(node):

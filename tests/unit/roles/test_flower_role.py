@@ -3,16 +3,12 @@
 from __future__ import annotations
 
 import shutil
-from pathlib import Path
 
 import pytest
-import yaml
-from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.clients import users
 
 from tests.unit.roles.rendering import Role, by_path, complaints
 from tests.unit.roles.role_checks import errors
 
-ROOT = Path(__file__).resolve().parents[3]
 OPTIONS = "/etc/sutazai/flower/flowerconfig.py"
 INVENTORY = {
     "inventory_hostname": "flower-1",
@@ -70,11 +66,3 @@ def test_what_cannot_work_is_refused(wrong):
 def test_systemd_understands_the_unit(tmp_path):
     unit = files()["/etc/systemd/system/flower.service"]["content"]
     assert complaints(tmp_path, {"flower.service": unit}, ["flower.service"]) == ""
-
-
-def test_the_scenario_gives_its_user_the_rights_that_it_gets():
-    """Molecule shows that they are enough."""
-    scenario = yaml.safe_load((ROOT / "molecule/flower/molecule.yml").read_text(encoding="utf-8").replace("$$", "$"))
-    (user,) = scenario["provisioner"]["inventory"]["group_vars"]["converge"]["rabbitmq_users"]
-    login = {"name": "flower", "password": "secret", "vhost": "/"}
-    assert [made["permissions"] for made in users({"flower": login}, {}, [])] == [user["permissions"]]

@@ -1,4 +1,0 @@
----
-platforms:
-  - name: molecule-base-1
-    groups: [converge]

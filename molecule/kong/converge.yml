@@ -1,0 +1,6 @@
+---
+- name: Install Kong
+  hosts: gateways
+  become: true
+  roles:
+    - sutazai.platform.kong

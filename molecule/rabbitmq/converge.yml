@@ -1,0 +1,6 @@
+---
+- name: Form the RabbitMQ cluster
+  hosts: rabbitmq
+  become: true
+  roles:
+    - sutazai.platform.rabbitmq

@@ -1,0 +1,6 @@
+---
+- name: Form the Redis Cluster
+  hosts: redis
+  become: true
+  roles:
+    - sutazai.platform.redis
