@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 import functools
+import re
 import subprocess
+from collections.abc import Iterable
 from pathlib import Path
+from typing import Any
 
 import yaml
 
@@ -12,7 +15,7 @@ CHECKOUT = Path(__file__).resolve().parents[2]
 ROLES = CHECKOUT / "roles"
 
 
-class Loader(yaml.SafeLoader):
+class Loader(yaml.CSafeLoader):
     """Knows Ansible's own tags."""
 
 
@@ -21,8 +24,14 @@ Loader.add_constructor("!unsafe", lambda loader, node: loader.construct_scalar(n
 
 
 @functools.cache
-def load_yaml(path: Path):
-    return yaml.load(path.read_text(encoding="utf-8"), Loader)  # noqa: S506 a safe loader with two more tags
+def parsed(text: str) -> Any:
+    """All callers share the result, so they must not change it."""
+    return yaml.load(text, Loader)  # noqa: S506 a safe loader with two more tags
+
+
+@functools.cache
+def load_yaml(path: Path) -> Any:
+    return parsed(path.read_text(encoding="utf-8"))
 
 
 @functools.cache
@@ -37,6 +46,7 @@ def tracked() -> tuple[str, ...]:
     return tuple(name for name in names if (CHECKOUT / name).is_file())
 
 
+@functools.cache
 def text_of(name: str) -> str:
     try:
         return (CHECKOUT / name).read_text(encoding="utf-8")
@@ -52,3 +62,20 @@ def ansible_files() -> tuple[str, ...]:
         if name.endswith(".yml")
         and (name == "site.yml" or name.startswith("playbooks/") or (name.startswith("roles/") and "/tasks/" in name))
     )
+
+
+def lines_matching(pattern: re.Pattern[str], names: Iterable[str]) -> list[str]:
+    return [
+        f"{name}:{number}: {line.strip()}"
+        for name in names
+        if pattern.search(text_of(name))
+        for number, line in enumerate(text_of(name).splitlines(), 1)
+        if pattern.search(line)
+    ]
+
+
+def assert_none(offenders: Iterable[object]) -> None:
+    """Prints every offender. For `assert offenders == []`, pytest prints only the first."""
+    __tracebackhide__ = True
+    lines = [str(offender) for offender in offenders]
+    assert not lines, "\n".join([f"{len(lines)} found:", *lines])

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-import yaml
+from tests.quality.project import parsed
 
 RECORD = Path(__file__).with_suffix(".txt")
 #: The last release, which the record describes: commit b4c154f0.
@@ -21,13 +21,6 @@ VERSION = "0.2.0"
 PLUGINS = ("modules", "filter", "lookup", "callback")
 #: The playbooks that users run. Those in playbooks/parts/ are only imported, and may move.
 PLAYBOOKS = ("playbooks/*.yml", "playbooks/migrate/*.yml", "playbooks/backup/*.yml", "playbooks/restore/*.yml")
-
-
-class Loader(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):
-    """Passes over Ansible's own tags."""
-
-
-Loader.add_multi_constructor("!", lambda loader, suffix, node: None)
 
 
 @dataclass(frozen=True)
@@ -57,10 +50,6 @@ class Option:
 
 #: A name to its option; None for what has no value, such as a playbook. A part's name begins with that of the whole.
 Interface = dict[str, Option | None]
-
-
-def parsed(text: str) -> Any:
-    return yaml.load(text, Loader)  # noqa: S506 a safe loader that knows more tags
 
 
 def options(above: str, given: Mapping[str, Any] | None) -> Iterator[tuple[str, Option]]:

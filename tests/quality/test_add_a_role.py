@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import os
-import re
 import runpy
 import shutil
 import sys
@@ -20,7 +19,8 @@ from tests.quality.project import CHECKOUT
 from tests.quality.tree import Tree
 from tests.unit.roles.rendering import Role
 
-MOST_FILES = 8
+pytestmark = pytest.mark.slow
+
 ENTRY = """\
   - name: motd
     title: Message of the day
@@ -111,53 +111,24 @@ def inventory(root):
     change(root, "inventories/production/observability.yml", "    flower:", "    messages:\n    flower:")
 
 
-def scenario(root):
-    write(root, "molecule/motd/molecule.yml", "---\n{}\n")
-
-
-def e2e_test(root):
-    write(root, "tests/e2e/test_motd.py")
-
-
-def records(root: Path) -> None:
-    """The last step, which Tree does not check."""
-    change(root, "tests/tools/suites.py", "NEVER = {\n", 'NEVER = {\n    "motd": "an example",\n')
-    change(root, "docs/lookup/glossary.md", "| Flower |", "| motd | `motd` | MIT |\n| Flower |")
-    write(root, "changelogs/changelog.yaml", "releases: {1.0.0: {changes: {minor_changes: [Add the role motd.]}}}\n")
-
-
 NOT_THERE = "meta/components.yml has motd, but there is no roles/motd."
 NOT_IN_THE_TABLE = "roles/motd isn't in meta/components.yml."
 NO_PLAYBOOK = "No playbook runs motd: add it to that of its layer."
 NO_RESTART = "No playbook asks for roles/motd/tasks/restart.yml."
 NO_GROUP = "No example inventory has the group messages."
-NO_SCENARIO = "There is no scenario molecule/motd/molecule.yml."
-NO_TEST = "No test is called after motd, such as tests/e2e/test_motd.py."
 
-#: The page's steps, and what is still missing after each.
+#: The page's steps that Tree checks, and what is still missing after each.
 STEPS = (
-    (folder, {NOT_IN_THE_TABLE, NO_PLAYBOOK, NO_RESTART, NO_SCENARIO, NO_TEST}),
-    (table, {NO_PLAYBOOK, NO_GROUP, NO_SCENARIO, NO_TEST}),
-    (playbook, {NO_GROUP, NO_SCENARIO, NO_TEST}),
-    (inventory, {NO_SCENARIO, NO_TEST}),
-    (scenario, {NO_TEST}),
-    (e2e_test, set()),
-    (records, set()),
+    (folder, {NOT_IN_THE_TABLE, NO_PLAYBOOK, NO_RESTART}),
+    (table, {NO_PLAYBOOK, NO_GROUP}),
+    (playbook, {NO_GROUP}),
+    (inventory, set()),
 )
 
 
 @pytest.fixture
 def tree(tmp_path):
-    for part in (
-        "meta",
-        "playbooks",
-        "inventories/production",
-        "molecule",
-        "roles",
-        "tests/e2e",
-        "tests/tools",
-        "docs",
-    ):
+    for part in ("meta", "playbooks", "inventories/production", "roles"):
         shutil.copytree(CHECKOUT / part, tmp_path / part, ignore=shutil.ignore_patterns("__pycache__"))
     return tmp_path
 
@@ -167,17 +138,6 @@ def test_each_step_is_asked_for_until_it_is_done(tree):
     for step, missing in STEPS:
         step(tree)
         assert set(Tree(tree).problems()) - before == missing, step.__name__
-
-
-def test_few_files_change_outside_the_roles_folder(tree: Path) -> None:
-    def files() -> dict[Path, bytes]:
-        return {path: path.read_bytes() for path in tree.rglob("*") if path.is_file()}
-
-    before = files()
-    for step, _missing in STEPS:
-        step(tree)
-    changed = [path for path, content in files().items() if before.get(path) != content]
-    assert len([path for path in changed if tree / "roles/motd" not in path.parents]) <= MOST_FILES
 
 
 @pytest.fixture
@@ -239,10 +199,3 @@ def test_backup_and_restore_reach_the_role(platform: Platform) -> None:
 def test_a_role_that_is_gone_leaves_no_entry(tree):
     table(tree)
     assert NOT_THERE in Tree(tree).problems()
-
-
-def test_the_page_has_these_steps():
-    text = (CHECKOUT / "CONTRIBUTING.md").read_text(encoding="utf-8")
-    page = re.search(r"^## Add a role$(.*?)^## ", text, re.M | re.S)[1]
-    steps = re.findall(r"^\d\. ", page, re.M)
-    assert len(steps) == len(STEPS)

@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 import ast
+import functools
 import re
 from pathlib import Path
 
 from ansible_collections.sutazai.platform.plugins.module_utils.common import components
 
-from tests.quality.project import CHECKOUT, ROLES, ansible_files, text_of
+from tests.quality.project import CHECKOUT, ROLES, ansible_files, assert_none, text_of
 from tests.quality.tree import Tree
 
 
-def test_every_role_is_known_run_asked_and_tested():
-    assert Tree(CHECKOUT).problems() == []
+def test_every_role_is_listed_and_every_entry_point_is_used():
+    assert_none(Tree(CHECKOUT).problems())
 
 
 def test_a_role_is_in_the_table_once():
@@ -28,7 +29,7 @@ def test_tasks_read_only_groups_that_can_exist():
     known = re.compile("|".join([*components.group_roles(), "clients", "legacy_.*", *temporary]))
     read = {(name, group) for name in ansible_files() for group in re.findall(r"groups\['(\w+)'\]", text_of(name))}
     assert read
-    assert sorted((name, group) for name, group in read if not known.fullmatch(group)) == []
+    assert_none(sorted((name, group) for name, group in read if not known.fullmatch(group)))
 
 
 def test_the_units_that_a_role_writes_are_those_whose_journals_are_read():
@@ -39,24 +40,29 @@ def test_the_units_that_a_role_writes_are_those_whose_journals_are_read():
         written = set(re.findall(r"/etc/systemd/system/([\w-]+@?)\.service\b", text))
         known = {unit.rstrip("*") for unit in role.units}
         missing += [f"{name}: {unit}" for unit in sorted(written - known)]
-    assert missing == []
+    assert_none(missing)
 
 
-def needs(path: Path) -> set[Path]:
-    """The collection's files that one of its Python files imports, and those that they import."""
-    found, asked = set(), [path]
-    while asked:
-        file = asked.pop()
-        for node in ast.walk(ast.parse(file.read_text(encoding="utf-8"))):
-            if not isinstance(node, ast.ImportFrom):
-                continue
+@functools.cache
+def imports(file: Path) -> set[Path]:
+    """The collection's files that a Python file imports directly."""
+    found = set()
+    for node in ast.walk(ast.parse(file.read_text(encoding="utf-8"))):
+        if isinstance(node, ast.ImportFrom):
             here = file.parents[node.level - 1] if node.level else ROLES.parent / "plugins"
             parts = (node.module or "").partition("platform.plugins.")[2] if not node.level else node.module or ""
             for name in ("", *(f"/{alias.name}" for alias in node.names)):
-                imported = Path(f"{here / parts.replace('.', '/')}{name}.py")
-                if imported.is_file() and imported not in found:
-                    found.add(imported)
-                    asked.append(imported)
+                found.add(Path(f"{here / parts.replace('.', '/')}{name}.py"))
+    return {path for path in found if path.is_file()}
+
+
+def needs(path: Path) -> set[Path]:
+    """The collection's files that a Python file imports, directly or indirectly."""
+    found, pending = set(), [path]
+    while pending:
+        new = imports(pending.pop()) - found
+        found |= new
+        pending += new
     return found
 
 
@@ -64,4 +70,4 @@ def test_no_module_needs_the_table():
     """Modules run on hosts, which don't have it."""
     table = ROLES.parent / "plugins/module_utils/common/components.py"
     assert table in needs(ROLES.parent / "plugins/action/preflight_inventory.py")
-    assert [path.name for path in (ROLES.parent / "plugins/modules").glob("*.py") if table in needs(path)] == []
+    assert_none(path.name for path in (ROLES.parent / "plugins/modules").glob("*.py") if table in needs(path))

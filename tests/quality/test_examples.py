@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import re
 import subprocess
+from collections.abc import Iterator
 from typing import Any
 
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from tests.quality.project import ROLES, load_yaml, roles
+from tests.quality.project import ROLES, assert_none, load_yaml, roles
 
 
 def example_of(role: str) -> tuple[str, dict[str, Any]]:
@@ -28,6 +29,7 @@ def defaults_of(role: str) -> dict[str, Any]:
     return load_yaml(ROLES / role / "defaults/main.yml") or {}
 
 
+@pytest.mark.slow
 def test_ansible_takes_every_example() -> None:
     paths = [str(ROLES / role / "meta/example.yml") for role in roles()]
     command = ["ansible-playbook", "--syntax-check", "--inventory", "localhost,", *paths]
@@ -35,19 +37,17 @@ def test_ansible_takes_every_example() -> None:
     assert result.returncode == 0, result.stderr
 
 
-@pytest.mark.parametrize("role", roles())
-def test_an_example_applies_its_role_with_variables_that_there_are(role: str) -> None:
+def invalid_settings(role: str) -> Iterator[str]:
     _, play = example_of(role)
     options, variables = options_of(role), play["vars"]
-    assert play["roles"] == [f"sutazai.platform.{role}"]
-    assert [name for name in variables if name.startswith("platform_")] == [], (
-        "other roles need these too: the inventory has them"
-    )
+    if play["roles"] != [f"sutazai.platform.{role}"]:
+        yield "the example must apply only this role"
+    yield from (f"{name} belongs in the inventory" for name in variables if name.startswith("platform_"))
     read = re.findall(r"\w+", str(defaults_of(role)))
-    assert [name for name in variables if name not in options and name not in read] == []
+    yield from (f"{name} is unknown" for name in variables if name not in options and name not in read)
     given = {name: value for name, value in variables.items() if name in options and "{{" not in str(value)}
-    result = ArgumentSpecValidator({name: without_defaults(options[name]) for name in given}).validate(given)
-    assert result.error_messages == []
+    validator = ArgumentSpecValidator({name: without_defaults(options[name]) for name in given})
+    yield from validator.validate(given).error_messages
 
 
 def without_defaults(option: dict[str, Any]) -> dict[str, Any]:
@@ -58,12 +58,11 @@ def without_defaults(option: dict[str, Any]) -> dict[str, Any]:
     return kept
 
 
-@pytest.mark.parametrize("role", roles())
-def test_an_example_names_everything_that_has_no_default(role: str) -> None:
-    """A secret is given; what the inventory has, such as addresses and groups, is given or named in a comment."""
+def missing_settings(role: str) -> Iterator[str]:
+    """An example must set required options. It may name inventory values, such as groups, in a comment."""
     text, play = example_of(role)
     needed = {name for name, option in options_of(role).items() if option.get("required")}
-    assert sorted(needed - set(play["vars"])) == []
+    yield from (f"{name} is required" for name in sorted(needed - set(play["vars"])))
     for name, value in defaults_of(role).items():
         if name not in play["vars"]:
             without_fallback = (
@@ -71,4 +70,9 @@ def test_an_example_names_everything_that_has_no_default(role: str) -> None:
             )
             for found in re.finditer(without_fallback, str(value)):
                 wanted = found[1] or found[2]
-                assert re.search(rf"\b{wanted}\b", text), f"{name} needs {wanted}, which the example doesn't name"
+                if not re.search(rf"\b{wanted}\b", text):
+                    yield f"{name} needs {wanted}, which the example doesn't name"
+
+
+def test_every_example_is_valid_and_complete() -> None:
+    assert_none(f"{role}: {found}" for role in roles() for found in (*invalid_settings(role), *missing_settings(role)))

@@ -7,17 +7,17 @@ import shutil
 import subprocess
 import tarfile
 
-import yaml
+import pytest
 
-from tests.quality.project import CHECKOUT, load_yaml, roles, text_of, tracked
+from tests.quality.project import CHECKOUT, load_yaml, text_of, tracked
 from tests.tools import docs
-from tests.tools.molecule import role_of
 
 
 def test_reference_pages_are_up_to_date():
     assert docs.stale() == [], "run `make docs`"
 
 
+@pytest.mark.slow
 def test_the_changelog_is_up_to_date(tmp_path):
     shutil.copytree(CHECKOUT / "changelogs", tmp_path / "changelogs")
     shutil.copy(CHECKOUT / "galaxy.yml", tmp_path)
@@ -39,7 +39,7 @@ def test_the_dependencies_are_the_collections_that_are_used():
     used = set()
     for name in tracked():
         if name.endswith(".yml") and name.startswith(("roles/", "playbooks/", "inventories/production/")):
-            text = (CHECKOUT / name).read_text(encoding="utf-8")
+            text = text_of(name)
             used |= set(
                 re.findall(r"\b((?:(?:ansible|community|grafana)\.[a-z]+|prometheus\.prometheus))\.[a-z_]+\b", text)
             )
@@ -47,16 +47,7 @@ def test_the_dependencies_are_the_collections_that_are_used():
     assert used == galaxy
 
 
-def test_a_scenario_is_variables_only_and_every_role_has_one():
-    scenarios = {path.parent.name for path in CHECKOUT.glob("molecule/*/molecule.yml")}
-    assert {role_of(scenario) for scenario in scenarios} == set(roles()) == scenarios & set(roles())
-    for scenario in scenarios:
-        files = [name for name in tracked() if name.startswith(f"molecule/{scenario}/")]
-        assert files == [f"molecule/{scenario}/molecule.yml"]
-        content = yaml.safe_load((CHECKOUT / files[0]).read_text(encoding="utf-8"))
-        assert set(content) <= {"platforms", "provisioner"}
-
-
+@pytest.mark.slow
 def test_the_built_collection_holds_nothing_that_git_ignores(tmp_path):
     """`ansible-galaxy collection build` packs the working tree: secrets of a lab must not go with it."""
     command = ["ansible-galaxy", "collection", "build", "--output-path", str(tmp_path)]

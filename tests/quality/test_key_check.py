@@ -6,9 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import pytest
-
-from tests.quality.project import CHECKOUT, load_yaml
+from tests.quality.project import CHECKOUT, assert_none, load_yaml
 
 PLAYBOOKS = CHECKOUT / "playbooks"
 CHECK = PLAYBOOKS / "parts/check_keys.yml"
@@ -55,15 +53,21 @@ def changes_nothing(path: Path, play: dict[str, Any]) -> bool:
     return validates or path == PLAYBOOKS / "preflight.yml"
 
 
-@pytest.mark.parametrize("name", sorted(set(NAMES) - set(READ_ONLY)))
-def test_a_playbook_checks_the_keys_before_its_first_change(name: str) -> None:
+def first_change(name: str) -> tuple[Path, dict[str, Any]]:
     found = list(plays(PLAYBOOKS / f"{name}.yml"))
     if name == "rebuild":  # accepts only new hosts, and must download the keys first
         found = found[1 + ["fetch-state" in str(play) for _path, play in found].index(True) :]
-    path, play = next(each for each in found if not changes_nothing(*each))
-    assert path == CHECK, f"Import parts/check_keys.yml before '{play['name']}', or add a reason to READ_ONLY."
+    return next(each for each in found if not changes_nothing(*each))
 
 
-@pytest.mark.parametrize("name", READ_ONLY)
-def test_a_read_only_playbook_has_no_key_check(name: str) -> None:
-    assert CHECK not in dict(plays(PLAYBOOKS / f"{name}.yml"))
+def test_every_playbook_checks_the_keys_before_its_first_change() -> None:
+    first = {name: first_change(name) for name in NAMES if name not in READ_ONLY}
+    assert_none(
+        f"{name}: import parts/check_keys.yml before '{play['name']}', or add a reason to READ_ONLY."
+        for name, (path, play) in first.items()
+        if path != CHECK
+    )
+
+
+def test_no_read_only_playbook_has_a_key_check() -> None:
+    assert_none(name for name in READ_ONLY if CHECK in dict(plays(PLAYBOOKS / f"{name}.yml")))

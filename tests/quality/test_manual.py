@@ -5,12 +5,12 @@ import re
 import pytest
 
 from tests.quality import wording
-from tests.quality.project import CHECKOUT, text_of, tracked
+from tests.quality.project import CHECKOUT, assert_none, text_of, tracked
 from tests.quality.shell_examples import PAGES, examples_of
 
 
 def test_text_that_users_read_uses_the_usual_terms():
-    assert [problem for name in tracked() for problem in wording.problems(name)] == []
+    assert_none(problem for name in tracked() for problem in wording.problems(name))
 
 
 @pytest.mark.parametrize(
@@ -48,19 +48,21 @@ def test_names_are_found_in_nested_blocks_and_not_in_module_arguments(monkeypatc
     assert [problem.split(": ")[0] for problem in wording.problems("site.yml")] == ["site.yml:1", "site.yml:4"]
 
 
-@pytest.mark.parametrize("page", PAGES)
-def test_every_marked_example_is_found(page):
-    assert len(examples_of(page)) == text_of(page).count("<!-- test")
+def test_every_marked_example_is_found() -> None:
+    assert_none(page for page in PAGES if len(examples_of(page)) != text_of(page).count("<!-- test"))
 
 
-@pytest.mark.parametrize("page", PAGES)
-def test_the_playbooks_that_a_page_names_exist(page):
+def missing_playbooks(page: str) -> list[str]:
     text = text_of(page)
     installed = re.findall(r"ansible-playbook .*?\bsutazai\.platform\.([\w.]*\w)", text)
     paths = re.findall(r"\bplaybooks/[\w/]+\.yml", text) + [
         f"playbooks/{name.replace('.', '/')}.yml" for name in installed
     ]
-    assert [path for path in paths if not (CHECKOUT / path).is_file()] == []
+    return [path for path in paths if not (CHECKOUT / path).is_file()]
+
+
+def test_the_playbooks_that_pages_name_exist() -> None:
+    assert_none(f"{page}: {path}" for page in PAGES for path in missing_playbooks(page))
 
 
 def test_the_pages_that_messages_name_exist():
@@ -68,9 +70,9 @@ def test_the_pages_that_messages_name_exist():
         name for name in tracked() if name.startswith(("roles/", "plugins/", "playbooks/", "inventories/", "lab/"))
     ]
     named = {(name, page) for name in sources for page in re.findall(r"(?<![\w/])docs/[\w/-]+\.md", text_of(name))}
-    assert sorted((name, page) for name, page in named if not (CHECKOUT / page).is_file()) == []
+    assert_none(sorted((name, page) for name, page in named if not (CHECKOUT / page).is_file()))
 
 
 def test_the_index_links_to_every_page():
     pages = {page.removeprefix("docs/") for page in PAGES} - {"README.md", "index.md"}
-    assert sorted(page for page in pages if f"]({page})" not in text_of("docs/index.md")) == []
+    assert_none(sorted(page for page in pages if f"]({page})" not in text_of("docs/index.md")))

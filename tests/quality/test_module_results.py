@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 import re
-from pathlib import Path
 
-import pytest
-import yaml
+from tests.quality.project import CHECKOUT, assert_none, parsed
 
-MODULES = sorted((Path(__file__).resolve().parents[2] / "plugins" / "modules").glob("*.py"))
+MODULES = sorted((CHECKOUT / "plugins" / "modules").glob("*.py"))
 RESERVED = {"failed", "unreachable", "skipped", "rc", "exception", "ansible_facts", "invocation", "warnings"}
 
 
-@pytest.mark.parametrize("path", MODULES, ids=lambda path: path.stem)
-def test_no_documented_result_is_taken_for_a_failure(path):
-    documented = re.search(r'^RETURN = r?"""(.*?)^"""', path.read_text(encoding="utf-8"), re.MULTILINE | re.DOTALL)
-    assert documented, f"{path.name} documents no results"
-    assert not RESERVED & set(yaml.safe_load(documented[1]) or {})
+def test_no_documented_result_has_a_reserved_name() -> None:
+    found = []
+    for path in MODULES:
+        if documented := re.search(r'^RETURN = r?"""(.*?)^"""', path.read_text(encoding="utf-8"), re.M | re.S):
+            found += [f"{path.name} returns {name}" for name in parsed(documented[1]) or {} if name in RESERVED]
+        else:
+            found.append(f"{path.name} documents no results")
+    assert_none(found)

@@ -5,12 +5,11 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
-import pytest
 from ansible_collections.sutazai.platform.plugins.module_utils.common.components import Component, has, table
 from ansible_collections.sutazai.platform.plugins.module_utils.recovery.clusters import CLUSTERS
 from ansible_collections.sutazai.platform.plugins.module_utils.recovery.plan import COPIED, UNSHARED
 
-from tests.quality.project import CHECKOUT, load_yaml
+from tests.quality.project import CHECKOUT, assert_none, load_yaml
 
 COMPONENTS = {component.name: component for component in table().components}
 #: Several components run on these groups. The group's quorum or data belongs to this one.
@@ -53,9 +52,8 @@ def problems(component: Component) -> list[str]:
     return found
 
 
-@pytest.mark.parametrize("name", COMPONENTS)
-def test_a_component_states_its_part_in_every_operation(name):
-    assert problems(COMPONENTS[name]) == []
+def test_every_component_states_its_part_in_every_operation() -> None:
+    assert_none(f"{name}: {problem}" for name, component in COMPONENTS.items() for problem in problems(component))
 
 
 def test_missing_and_false_statements_are_found():
@@ -70,8 +68,7 @@ def test_recover_inspects_every_cluster_that_has_a_plan():
     assert [play["vars"]["__clusters"] for play in plays if "__clusters" in play.get("vars", {})] == [list(CLUSTERS)]
 
 
-@pytest.mark.parametrize("name", sorted(table().roles().keys() - {"pki"}))
-def test_a_role_that_uses_the_ca_states_how_it_loads_a_new_one(name):
+def ca_methods(name: str) -> list[str]:
     role, source = table().roles()[name], text(f"roles/{name}/[dtv]*/*.yml")
     possible = {
         "": "platform_tls_ca_file" not in source,
@@ -80,4 +77,12 @@ def test_a_role_that_uses_the_ca_states_how_it_loads_a_new_one(name):
         "restart": has(name, "restart") and role.units,
         "tasks": has(name, "rotate_certificate") or f"platform.{name}\n" in text("playbooks/parts/rotate/agents.yml"),
     }
-    assert role.loads_ca in [method for method, holds in possible.items() if holds]
+    return [method for method, holds in possible.items() if holds]
+
+
+def test_a_role_that_uses_the_ca_states_how_it_loads_a_new_one() -> None:
+    assert_none(
+        f"{name}: loads_ca must be one of {ca_methods(name)}"
+        for name, role in table().roles().items()
+        if name != "pki" and role.loads_ca not in ca_methods(name)
+    )

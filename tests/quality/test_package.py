@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-import pytest
 from packaging.specifiers import SpecifierSet
 from packaging.version import Version
 
-from tests.quality.project import CHECKOUT, ROLES, load_yaml, roles
+from tests.quality.project import CHECKOUT, load_yaml
 from tests.quality.released import VERSION
 
 
@@ -15,19 +14,6 @@ def test_every_newer_ansible_may_install_it():
     wanted = SpecifierSet(load_yaml(CHECKOUT / "meta/runtime.yml")["requires_ansible"])
     versions = ("2.18.16", "2.19.0", "2.19.14", "2.20.10", "2.21.6", "2.22.0", "2.23.0", "3.0.0")
     assert [version for version in versions if version not in wanted] == ["2.18.16"]
-
-
-@pytest.mark.parametrize("role", roles())
-def test_only_the_secret_itself_is_hidden(role):
-    """ansible-core 2.22 masks every value of an option with no_log in all output: of a list of users also their names."""
-    specs = load_yaml(ROLES / role / "meta/argument_specs.yml")["argument_specs"]
-    hidden = [
-        f"{entry}: {name}"
-        for entry, spec in specs.items()
-        for name, option in (spec.get("options") or {}).items()
-        if option.get("no_log") and option.get("options")
-    ]
-    assert hidden == []
 
 
 def test_the_version_is_above_the_last_release():

@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from tests.quality.project import ansible_files, text_of
-from tests.quality.tree import parsed
+from tests.quality.project import ansible_files, assert_none, parsed, text_of
 
 URI = "ansible.builtin.uri"
 
@@ -29,4 +28,4 @@ def test_every_uri_task_switches_the_proxy_off() -> None:
         for task, arguments in uri_calls(parsed(text_of(name)), {})
     ]
     assert calls
-    assert [where for where, arguments in calls if arguments.get("use_proxy") is not False] == []
+    assert_none(where for where, arguments in calls if arguments.get("use_proxy") is not False)

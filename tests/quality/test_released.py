@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.quality.project import CHECKOUT
+from tests.quality.project import CHECKOUT, assert_none
 from tests.quality.released import RECORD, Option, broken, offered, read, record
 
 RELEASED = """\
@@ -22,7 +22,7 @@ role redis main,verify redis_port: int
 
 
 def test_this_checkout_offers_what_was_released():
-    assert broken(read(RECORD.read_text(encoding="utf-8")), offered(CHECKOUT)) == []
+    assert_none(broken(read(RECORD.read_text(encoding="utf-8")), offered(CHECKOUT)))
 
 
 def test_a_record_is_read_as_it_was_written():

@@ -5,9 +5,7 @@ from __future__ import annotations
 import math
 import re
 
-import pytest
-
-from tests.quality.project import CHECKOUT, text_of, tracked
+from tests.quality.project import CHECKOUT, assert_none, lines_matching, text_of, tracked
 
 FILES = [name for name in tracked() if not name.endswith(("requirements.txt", "requirements-bootstrap.txt"))]
 PRIVATE_KEY = re.compile(r"-----BEGIN (?:[A-Z0-9]+ )*PRIVATE KEY-----\s*\n[A-Za-z0-9+/=\s]{100,}")
@@ -32,20 +30,19 @@ def looks_random(value: str) -> bool:
     return kinds >= 2 and bool(re.search("[0-9]", value)) and bits_per_character(value) > BITS
 
 
-@pytest.mark.parametrize("name", FILES)
-def test_no_file_holds_a_secret(name):
-    text = text_of(name)
-    assert not PRIVATE_KEY.search(text), "a private key"
-    assert not KNOWN.search(text), "an access token"
-    if name.startswith("tests/") or not name.endswith(ENTROPY_TESTED):
-        return
-    found = [
-        match["value"]
-        for line in text.splitlines()
+def test_no_file_holds_a_private_key_or_an_access_token() -> None:
+    assert_none(name for name in FILES if PRIVATE_KEY.search(text_of(name)) or KNOWN.search(text_of(name)))
+
+
+def test_no_secret_is_assigned_a_random_value() -> None:
+    assert_none(
+        f"{name}:{number}"
+        for name in FILES
+        if name.endswith(ENTROPY_TESTED) and not name.startswith("tests/")
+        for number, line in enumerate(text_of(name).splitlines(), 1)
         for match in ASSIGNED.finditer(line)
         if looks_random(match["value"]) and not match["value"].startswith("change-me")
-    ]
-    assert found == [], "values that look like secrets"
+    )
 
 
 def test_the_scan_finds_what_it_should():
@@ -61,14 +58,10 @@ def test_generated_secrets_are_ignored_by_git():
     assert not [name for name in tracked() if name.endswith("/secrets.yml") or name.startswith((".lab/", ".cache/"))]
 
 
-MACHINE = re.compile(r"(?<![\w.])/(?:work|home/\w+|tmp/w)/|\b[\w-]+\.(?:corp|intra|lan)\b")
+# Each alternative starts with a literal, so the search skips most of the text.
+MACHINE = re.compile(r"/(?<![\w.]/)(?:work|home/\w+|tmp/w)/|\.(?<=[\w-]\.)(?:corp|intra|lan)\b")
 
 
-@pytest.mark.parametrize("name", [name for name in FILES if name != "tests/quality/test_secrets.py"])
-def test_no_file_names_a_path_or_server_of_one_machine(name):
-    found = [
-        f"{name}:{number}: {line.strip()}"
-        for number, line in enumerate(text_of(name).splitlines(), 1)
-        if MACHINE.search(line)
-    ]
-    assert found == []
+def test_no_file_names_a_path_or_server_of_one_machine() -> None:
+    assert MACHINE.search("cd /home/ann/src") and MACHINE.search("db.corp") and not MACHINE.search("/srv/home/a/")
+    assert_none(lines_matching(MACHINE, [name for name in FILES if name != "tests/quality/test_secrets.py"]))

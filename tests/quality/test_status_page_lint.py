@@ -11,6 +11,7 @@ import pytest
 PAGE = Path(__file__).resolve().parents[2] / "roles" / "prometheus" / "files" / "status"
 
 
+@pytest.mark.servers
 @pytest.mark.skipif(not shutil.which("biome"), reason="there is no biome")
 def test_biome_finds_nothing():
     command = ["biome", "lint", "--error-on-warnings", "--colors=off", "status.js", "status.css"]

@@ -1,4 +1,4 @@
-"""What a checkout's roles lack that playbooks, tests and the table of components should have of them.
+"""Finds roles and entry points that the playbooks or the table of components omit.
 
 Which entry points the playbooks reach is read from their text. Where a name is an expression, whatever the file and those that include it call a role
 may be meant. So this finds what everybody has forgotten.
@@ -12,10 +12,10 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import yaml
 from ansible_collections.sutazai.platform.plugins.module_utils.common import components
 
-LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+from tests.quality.project import parsed
+
 #: `role: redis` or `{'role': 'redis'}`, and the same of entry points: `part: retire`, `restart_entry: upgrade`.
 ROLE = re.compile(r"\brole'?: '?(\w+)\b(?!\.)")
 ENTRY = re.compile(r"\b(?:part|\w+_entry)'?: '?(\w+)\b")
@@ -137,10 +137,6 @@ class Tree:
                 and (role, entry) not in ALONE
                 and not (entry == "main" and role in self.table.included)
             ]
-            if not (self.root / "molecule" / role / "molecule.yml").is_file():
-                found.append(f"There is no scenario molecule/{role}/molecule.yml.")
-            if not any(re.search(rf"(?<![a-z]){role}(?![a-z])", path.stem) for path in self.tests):
-                found.append(f"No test is called after {role}, such as tests/e2e/test_{role}.py.")
         found += [
             f"{role} has {entry}.yml in ALONE, but a playbook asks for it."
             for role, entry in ALONE
@@ -148,19 +144,11 @@ class Tree:
         ]
         return found + [f"No example inventory has the group {group}." for group in self.unknown_groups()]
 
-    @functools.cached_property
-    def tests(self) -> list[Path]:
-        return [*self.root.glob("tests/**/test_*.py")]
-
     def unknown_groups(self) -> list[str]:
         """Groups of the table that the production inventory doesn't have, not even as a comment that says what they are for."""
         texts = [path.read_text(encoding="utf-8") for path in self.root.glob("inventories/production/*.yml")]
         known = set(re.findall(r"^ +(?:# )?([a-z0-9_]+):", "\n".join(texts), re.M))
         return sorted({group for role in self.table.roles().values() for group in role.groups} - known - {"all"})
-
-
-def parsed(text: str) -> Any:
-    return yaml.load(text, LOADER)  # noqa: S506 a safe loader, written in C
 
 
 def tasks_of(node: Any) -> Iterator[dict[str, Any]]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import functools
 import re
 import sys
 from collections.abc import Iterator
@@ -27,6 +28,8 @@ GLOSSARY = {
     r"needn't": "does not need to",
     r"patience": "timeout",
 }
+#: One search rules out most texts. It is for lower-case text, because re.IGNORECASE is slow.
+ANY_WORD = re.compile(r"\b(?:{})".format("|".join(GLOSSARY).replace(" ", r"\s+")))
 PRONOUNS = {"it", "its", "it's", "itself", "they", "them", "their", "themselves", "those"}
 VAGUE_VERBS = {"Ask", "Say", "Tell", "Look", "Refuse", "Begin", "Let"}
 TASK_LISTS = ("tasks", "pre_tasks", "post_tasks", "handlers", "block", "rescue", "always")
@@ -38,8 +41,9 @@ ANSIBLE = ("site.yml", "playbooks/", "roles/", "plugins/", "meta/", "galaxy.yml"
 EXAMPLES = ("inventories/production/", "examples/")
 
 
-def nodes_of(name: str) -> list[yaml.Node]:
-    return list(yaml.compose_all(text_of(name), yaml.CSafeLoader))
+@functools.lru_cache(maxsize=1)
+def nodes_of(text: str) -> list[yaml.Node]:
+    return list(yaml.compose_all(text, yaml.CSafeLoader))
 
 
 def scalars(node: yaml.Node) -> Iterator[tuple[int, str]]:
@@ -66,7 +70,7 @@ def texts(name: str) -> Iterator[tuple[int, str]]:
     elif name.endswith(".py") and name.startswith(PROGRAMS):
         yield from ((line, SHELL_COMMENT.sub("", text)) for line, text in python_strings(text_of(name)))
     elif name.endswith((".yml", ".yaml")) and name.startswith(ANSIBLE):
-        for document in nodes_of(name):
+        for document in nodes_of(text_of(name)):
             yield from scalars(document)
     elif name == "Makefile" or name.endswith(".mk"):
         lines = enumerate(text_of(name).splitlines(), 1)
@@ -75,7 +79,7 @@ def texts(name: str) -> Iterator[tuple[int, str]]:
 
 def glossary_problems(text: str) -> Iterator[tuple[int, str]]:
     """Each problem with its line offset. A single word is a value, such as the user `nobody`, and not a sentence."""
-    if " " not in text:
+    if " " not in text or not ANY_WORD.search(text.lower()):
         return
     prose = CODE.sub(lambda code: "CODE" + "\n" * code[0].count("\n"), text)
     for words, usual in GLOSSARY.items():
@@ -111,7 +115,7 @@ def has_tasks(name: str) -> bool:
 def problems(name: str) -> list[str]:
     found = [(line + offset, problem) for line, text in texts(name) for offset, problem in glossary_problems(text)]
     if has_tasks(name):
-        names = [named for document in nodes_of(name) for named in task_names(document)]
+        names = [named for document in nodes_of(text_of(name)) for named in task_names(document)]
         found += [(line, problem) for line, text in names if (problem := task_name_problem(text))]
     return [f"{name}:{line}: {problem}" for line, problem in sorted(set(found))]
 
