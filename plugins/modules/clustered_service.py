@@ -17,11 +17,12 @@ description:
     than the running process counts as a pending change.
   - A change in O(restart_paths) is only reported in RV(restart_needed), unless O(on_stale=restart). A change in O(reload_paths) reloads the unit
     immediately.
+  - Applies O(user) and O(files) first, as M(sutazai.platform.files) does, so that one task can set up a daemon.
+extends_documentation_fragment: [sutazai.platform.files]
 options:
   name:
-    description: Name of the unit, with or without C(.service).
+    description: Name of the unit, with or without C(.service). Required unless O(units) is set.
     type: str
-    required: true
   enabled:
     description: Whether the unit starts at boot.
     type: bool
@@ -53,9 +54,20 @@ options:
     type: str
     choices: [report, restart]
     default: report
+  units:
+    description: More units, which are managed in order after O(name). An entry does not inherit the task's other options.
+    type: list
+    elements: dict
+    suboptions:
+      name: {description: Name of the unit., type: str, required: true}
+      enabled: {description: See O(enabled)., type: bool, default: true}
+      state: {description: See O(state)., type: str, choices: [started, stopped, restarted], default: started}
+      restart_paths: {description: See O(restart_paths)., type: list, elements: path, default: []}
+      reload_paths: {description: See O(reload_paths)., type: list, elements: path, default: []}
+      on_stale: {description: See O(on_stale)., type: str, choices: [report, restart], default: report}
 attributes:
   check_mode: {support: full, description: Reports the changes without making them.}
-  diff_mode: {support: none, description: A unit has no content to compare.}
+  diff_mode: {support: full, description: Shows the changes of O(files) and O(user).}
 """
 
 EXAMPLES = r"""
@@ -71,192 +83,78 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+changed_paths:
+  description: The paths that changed, in the order of O(files).
+  returned: always
+  type: list
+  elements: str
+found_paths:
+  description: The paths in O(look_for) that exist.
+  returned: always
+  type: list
+  elements: str
+units:
+  description: The result of each entry of O(units), with C(changed) and the values that are returned for O(name).
+  returned: always
+  type: list
+  elements: dict
+name:
+  description: The value of O(name).
+  returned: when O(name) is set
+  type: str
 installed:
   description: Whether the unit exists. It may not exist in check mode on a new host.
-  returned: always
+  returned: when O(name) is set
   type: bool
 started:
   description: Whether this task started the unit.
-  returned: always
+  returned: when O(name) is set
   type: bool
 reloaded:
   description: Whether this task reloaded the unit.
-  returned: always
+  returned: when O(name) is set
   type: bool
 restarted:
   description: Whether this task restarted the unit.
-  returned: always
+  returned: when O(name) is set
   type: bool
 restart_needed:
-  description: Whether the running process is older than one of O(restart_paths).
+  description: Whether the running process is older than one of O(restart_paths), or one of O(units) needs a restart.
   returned: always
   type: bool
 stale_paths:
   description: The paths that are newer than the running process, or than its last reload.
-  returned: always
+  returned: when O(name) is set
   type: list
   elements: str
 start_time:
   description: Start time of the main process, in seconds since the epoch. 0 if the unit is not running.
-  returned: always
+  returned: when O(name) is set
   type: float
 """
 
-import os
-import time
-
-from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.sutazai.platform.plugins.module_utils.common import durable
-from ansible_collections.sutazai.platform.plugins.module_utils.common.commands import ask
-from ansible_collections.sutazai.platform.plugins.module_utils.common.directories import make_directories
-from ansible_collections.sutazai.platform.plugins.module_utils.common.freshness import newer_than, start_time
-
-STAMP_DIRECTORY = "/run/sutazai/reloaded"
-PROPERTIES = (
-    "LoadState",
-    "ActiveState",
-    "UnitFileState",
-    "NeedDaemonReload",
-    "Triggers",
-    "ExecMainStartTimestampMonotonic",
-)
-
-
-class Unit:
-    """One systemd unit, asked and told through systemctl."""
-
-    def __init__(self, module: AnsibleModule, name: str) -> None:
-        self.module = module
-        self.name = name if "." in name else f"{name}.service"
-
-    def systemctl(self, verb: str, *arguments: str) -> str:
-        rc, out, err = ask(self.module, ["systemctl", verb, *arguments])
-        if rc != 0:
-            self.module.fail_json(
-                msg=f"systemctl {verb} {self.name} failed: {err.strip() or out.strip()}{self.last_log_lines()}"
-            )
-        return out
-
-    def last_log_lines(self) -> str:
-        out = self.module.run_command(
-            ["journalctl", "--unit", self.name, "--lines", "8", "--no-pager", "--output", "cat"]
-        )[1]
-        return f"\nLast log lines of the unit:\n{out.strip()}" if out.strip() else ""
-
-    def show(self, name: str = "") -> dict[str, str]:
-        out = self.systemctl("show", name or self.name, f"--property={','.join(PROPERTIES)}")
-        return dict(line.split("=", 1) for line in out.splitlines() if "=" in line)
-
-    def outdated(self, shown: dict[str, str]) -> bool:
-        """Whether systemd has an older version of the unit's file, or (of a timer) of what it starts."""
-        units = [shown, *(self.show(name) for name in shown.get("Triggers", "").split())]
-        return any(unit.get("NeedDaemonReload") == "yes" for unit in units)
-
-    @property
-    def stamp(self) -> str:
-        return os.path.join(STAMP_DIRECTORY, self.name)
-
-    def last_reload(self) -> float:
-        return os.stat(self.stamp).st_mtime if os.path.exists(self.stamp) else 0.0
-
-    def mark_reloaded(self, when: float) -> None:
-        make_directories(STAMP_DIRECTORY)
-        with open(self.stamp, "w", encoding="utf-8"):
-            pass
-        os.utime(self.stamp, (when, when))
+from ansible_collections.sutazai.platform.plugins.module_utils.common import managed_files
+from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule
+from ansible_collections.sutazai.platform.plugins.module_utils.common.systemd_unit import UNIT_OPTIONS, manage
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = RedactingModule(
         argument_spec={
-            "name": {"type": "str", "required": True},
-            "enabled": {"type": "bool", "default": True},
-            "state": {"type": "str", "choices": ["started", "stopped", "restarted"], "default": "started"},
-            "restart_paths": {"type": "list", "elements": "path", "default": []},
-            "reload_paths": {"type": "list", "elements": "path", "default": []},
-            "on_stale": {"type": "str", "choices": ["report", "restart"], "default": "report"},
+            **managed_files.OPTIONS,
+            **UNIT_OPTIONS,
+            "name": {"type": "str"},
+            "units": {"type": "list", "elements": "dict", "options": UNIT_OPTIONS},
         },
         supports_check_mode=True,
     )
-    wanted = module.params
-    unit = Unit(module, wanted["name"])
-    shown = unit.show()
-    result = {
-        "changed": False,
-        "installed": shown.get("LoadState") == "loaded",
-        "started": False,
-        "reloaded": False,
-        "restarted": False,
-        "restart_needed": False,
-        "stale_paths": [],
-        "start_time": 0.0,
-    }
-    if not result["installed"]:
-        if module.check_mode:
-            starts = wanted["state"] != "stopped"
-            module.exit_json(**{**result, "changed": starts, "started": starts})
-        if wanted["state"] == "stopped":
-            module.exit_json(**result)
-        module.fail_json(
-            msg=(
-                f"The systemd unit {unit.name} is not loaded ({shown.get('LoadState')}). Check that its package is "
-                "installed."
-            ),
-            **result,
-        )
-
-    act = not module.check_mode
-    if act and unit.outdated(shown):
-        unit.systemctl("daemon-reload")
-    # "static" and "generated" units are started by others and can't be enabled.
-    if (
-        shown.get("UnitFileState") in ("enabled", "disabled")
-        and (shown["UnitFileState"] == "enabled") != wanted["enabled"]
-    ):
-        result["changed"] = True
-        if act:
-            unit.systemctl("enable" if wanted["enabled"] else "disable", unit.name)
-            durable.sync_enabled_units()
-
-    active = shown["ActiveState"] in ("active", "reloading")
-    if wanted["state"] == "stopped":
-        if active or shown["ActiveState"] == "activating":
-            result["changed"] = True
-            if act:
-                unit.systemctl("stop", unit.name)
-        module.exit_json(**result)
-
-    running_since = start_time(shown)
-    stale_for_restart = newer_than(wanted["restart_paths"], running_since) if active else []
-    if active and (wanted["state"] == "restarted" or (stale_for_restart and wanted["on_stale"] == "restart")):
-        result.update(changed=True, restarted=True)
-        if act:
-            unit.systemctl("restart", unit.name)
-    elif not active:
-        result.update(changed=True, started=True)
-        if act:
-            if shown["ActiveState"] == "failed":
-                unit.systemctl("reset-failed", unit.name)
-            unit.systemctl("start", unit.name)
-    else:
-        stale_for_reload = newer_than(wanted["reload_paths"], max(running_since, unit.last_reload()))
-        result.update(restart_needed=bool(stale_for_restart), stale_paths=stale_for_restart + stale_for_reload)
-        if stale_for_reload:
-            result.update(changed=True, reloaded=True)
-            if act:
-                # The stamp says when the reload began: what is written while it runs is stale again.
-                began = time.time()
-                unit.systemctl("reload", unit.name)
-                unit.mark_reloaded(began)
-    if act and result["changed"]:
-        shown = unit.show()
-        if shown["ActiveState"] not in ("active", "reloading"):
-            module.fail_json(
-                msg=f"{unit.name} is {shown['ActiveState']} immediately after it was started.{unit.last_log_lines()}",
-                **result,
-            )
-    result["start_time"] = start_time(shown)
-    module.exit_json(**result)
+    if not module.params["name"] and module.params["units"] is None:
+        module.fail_json(msg="No systemd unit is named. Set name or units.")
+    written = managed_files.apply(module)
+    first = manage(module, module.params) if module.params["name"] else {}
+    units = [manage(module, wanted) for wanted in module.params["units"] or []]
+    summary = {key: any(one.get(key) for one in (written, first, *units)) for key in ("changed", "restart_needed")}
+    module.exit_json(**{**written, **first, "units": units, **summary})
 
 
 if __name__ == "__main__":

@@ -14,6 +14,9 @@ description:
     package is missing. This is much faster than opening the apt index on every run.
   - Does not upgrade or remove packages, does not install recommended packages, and keeps modified configuration files.
   - Completes an interrupted dpkg run first, because apt would fail otherwise.
+  - Writes O(files) before the installation, so that a systemd drop-in can keep a package from starting its daemon. Applies O(user) after the
+    installation, because a package may create that user.
+extends_documentation_fragment: [sutazai.platform.files]
 options:
   name:
     description: Package names. Append C(=VERSION) to require a specific version.
@@ -32,7 +35,7 @@ options:
     default: 300
 attributes:
   check_mode: {support: full, description: Reports which packages would be installed.}
-  diff_mode: {support: full, description: "Lists all new packages, including dependencies."}
+  diff_mode: {support: full, description: "Shows the changed files, and lists all new packages, including dependencies."}
 """
 
 EXAMPLES = r"""
@@ -42,6 +45,16 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+changed_paths:
+  description: The paths that changed, in the order of O(files).
+  returned: always
+  type: list
+  elements: str
+found_paths:
+  description: The paths in O(look_for) that exist.
+  returned: always
+  type: list
+  elements: str
 missing:
   description: The packages in O(name) that were not installed before this task.
   returned: always
@@ -62,6 +75,8 @@ stdout:
 """
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.sutazai.platform.plugins.module_utils.common import managed_files, system_user
+from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule
 from ansible_collections.sutazai.platform.plugins.module_utils.packages import dpkg, dpkg_work
 
 
@@ -84,8 +99,9 @@ def install(module: AnsibleModule, missing: list[str]) -> dict[str, object]:
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = RedactingModule(
         argument_spec={
+            **managed_files.OPTIONS,
             "name": {"type": "list", "elements": "str", "required": True},
             "cache_valid_seconds": {"type": "int", "default": 86400},
             "lock_timeout_seconds": {"type": "int", "default": 300},
@@ -93,10 +109,13 @@ def main() -> None:
         supports_check_mode=True,
     )
     dpkg_work.require_debian(module)
+    result = managed_files.apply(module, with_user=False)
     repaired = dpkg_work.finish_interrupted_work(module, module.params["lock_timeout_seconds"])
     missing = dpkg.missing(module.params["name"], dpkg_work.status())
     done = install(module, missing) if missing else {"cache_updated": False}
-    module.exit_json(changed=repaired or bool(missing), missing=missing, repaired=repaired, **done)
+    diffs = result["diff"] + ([done["diff"]] if missing else []) + system_user.ensure(module)
+    result.update(done, changed=repaired or bool(diffs), diff=diffs)
+    module.exit_json(missing=missing, repaired=repaired, **result)
 
 
 if __name__ == "__main__":

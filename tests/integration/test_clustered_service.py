@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import sys
 
 import pytest
 
@@ -34,3 +35,34 @@ def test_says_whether_it_would_stop_or_start_the_unit(tmp_path, monkeypatch, loa
     result = run_module("clustered_service", {"name": "a-unit", "state": wanted}, check=True)
     assert result["changed"] is changed, result
     assert result["installed"] is (load_state == "loaded")
+
+
+SYSTEMCTL = """#!/bin/sh
+cd "${0%/*}"
+[ -e unit ] || { echo LoadState=not-found; exit; }
+[ $1 = show ] || { echo "$@" >> log; exec "$PYTHON" -c 'import time; print(time.monotonic_ns() // 1000)' > $2; }
+echo LoadState=loaded
+[ -e $2 ] || { echo ActiveState=inactive; exit; }
+echo ActiveState=active
+echo ExecMainStartTimestampMonotonic=$(cat $2)
+"""
+
+
+def test_writes_the_files_and_then_manages_each_unit(tmp_path, monkeypatch):
+    (tmp_path / "systemctl").write_text(SYSTEMCTL)
+    (tmp_path / "systemctl").chmod(0o755)
+    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
+    monkeypatch.setenv("PYTHON", sys.executable)
+    file = {"path": str(tmp_path / "unit"), "content": "old", "owner": str(os.getuid()), "group": str(os.getgid())}
+    paths = {"restart_paths": [file["path"]]}
+    units = [{"name": "b", **paths}, {"name": "c", "on_stale": "restart", **paths}]
+    wanted = {"name": "a", "files": [file], "units": units}
+    results = [run_module("clustered_service", wanted, check) for check in (True, False, False)]
+    assert [one["changed"] for one in results] == [True, True, False]
+    assert not any(one["restart_needed"] for one in results)
+    file["content"] = "new"
+    result = run_module("clustered_service", wanted)
+    assert result["restart_needed"]
+    assert [unit["name"] for unit in result["units"] if unit["restart_needed"]] == ["b"]
+    assert (tmp_path / "log").read_text() == "start a.service\nstart b.service\nstart c.service\nrestart c.service\n"
+    assert "Set name or units" in run_module("clustered_service", {"name": ""})["msg"]

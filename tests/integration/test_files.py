@@ -68,3 +68,42 @@ def test_no_secret_is_in_a_validation_error(tmp_path):
     result = run_module("files", {"files": files})
     assert "port 80" in result["msg"]
     assert DIGEST not in str(result) and "s3cret" not in str(result)
+
+
+def test_a_link_replaces_a_file_or_another_link_but_no_directory(tmp_path):
+    path = tmp_path / "link"
+    path.write_text("a file")
+    for target in ("/missing/first", "/missing/second"):
+        wanted = {"files": [{"path": str(path), "state": "link", "src": target}]}
+        assert [run_module("files", wanted, check)["changed"] for check in (True, False, False)] == [True, True, False]
+        assert os.readlink(path) == target
+    wanted["files"][0]["path"] = str(tmp_path)
+    assert "is a directory" in run_module("files", wanted)["msg"]
+
+
+@pytest.mark.parametrize(
+    ("user", "command"),
+    [
+        ({"name": "nobody", "home": "/nonexistent"}, ""),
+        ({"name": "nobody", "groups": ["new-group"]}, "usermod --groups new-group --append nobody"),
+        ({"name": "sync", "home": "/srv"}, "usermod --home /srv --shell /usr/sbin/nologin sync"),
+        (
+            {"name": "new-user", "home": "/srv", "groups": ["a", "b"]},
+            "useradd --system --no-create-home --home-dir /srv --shell /usr/sbin/nologin --groups a,b --user-group new-user",
+        ),
+    ],
+)
+def test_a_user_is_changed_only_where_it_differs(tmp_path, monkeypatch, user, command):
+    log = tmp_path / "log"
+    log.touch()
+    for name in ("useradd", "usermod"):
+        (tmp_path / name).write_text(f'#!/bin/sh\necho {name} "$@" >> {log}\n')
+        (tmp_path / name).chmod(0o755)
+    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
+    for check in (True, False):
+        assert run_module("files", {"user": user}, check)["changed"] is bool(command)
+    assert log.read_text().strip() == command
+
+
+def test_root_is_rejected_as_a_daemon_user():
+    assert "user.name is root" in run_module("files", {"user": {"name": "root", "home": "/srv"}}, check=True)["msg"]

@@ -35,4 +35,6 @@ def start_time(shown: dict[str, str]) -> float:
     microseconds = int(shown.get("ExecMainStartTimestampMonotonic") or 0)
     if shown.get("ActiveState") not in ("active", "reloading", "activating") or not microseconds:
         return 0.0
-    return time.time() - (time.clock_gettime(time.CLOCK_MONOTONIC) - microseconds / 1e6)
+    # In this order, a delay between the two clock readings cannot date the start before a file that preceded it.
+    age = time.clock_gettime(time.CLOCK_MONOTONIC) - microseconds / 1e6
+    return time.time() - age

@@ -8,7 +8,7 @@ import shutil
 
 import pytest
 from ansible_collections.sutazai.platform.plugins.module_utils.common import freshness, unit_files
-from ansible_collections.sutazai.platform.plugins.modules import files
+from ansible_collections.sutazai.platform.plugins.module_utils.common import managed_files as files
 
 
 class Failed(Exception):
