@@ -33,7 +33,7 @@ def platform_of(directory, groups):
     for role in ("registrar", "celery", "autoscaler", "flower"):
         made.write(f"roles/{role}/tasks/retire.yml", [made.note(f"retire {role} {{{{ inventory_hostname }}}}")])
     made.write("roles/docker/vars/main.yml", {"__docker_service": {"restart_needed": False}})
-    made.write("roles/celery/vars/main.yml", {"__celery_service": {"results": []}})
+    made.write("roles/celery/vars/main.yml", {"__celery_service": {"restart_needed": False}})
     return made
 
 

@@ -11,15 +11,10 @@
           ConditionPathExists=/etc/pgbouncer/listen.ini
   when: "'/usr/sbin/pgbouncer' not in __application_postgresql_paths"
 
-- name: Install PgBouncer and the driver for the health check
+- name: Install PgBouncer and the health check's driver, and create their user
   sutazai.platform.packages:
     name: [pgbouncer, python3-psycopg2]
-
-# Not postgres, which is the superuser on a database host.
-- name: Create the system user of the applications' PgBouncers
-  ansible.builtin.user:
-    name: "{{ __application_postgresql_name }}"
-    system: true
-    home: /nonexistent
-    create_home: false
-    shell: /usr/sbin/nologin
+    # Not postgres, which is the superuser on a database host.
+    user:
+      name: "{{ __application_postgresql_name }}"
+      home: /nonexistent

@@ -1,15 +1,10 @@
 ---
-- name: Install the Redis programs
+- name: Install the Redis programs and create their user
   sutazai.platform.packages:
     name: [redis-tools, python3-redis]
-
-- name: Create the user of the applications' Redis servers
-  ansible.builtin.user:
-    name: "{{ __application_redis_user }}"
-    system: true
-    home: "{{ __application_redis_lib }}"
-    create_home: false
-    shell: /usr/sbin/nologin
+    user:
+      name: "{{ __application_redis_user }}"
+      home: "{{ __application_redis_lib }}"
 
 - name: Enable memory overcommit for Redis snapshots
   when: >-

@@ -2,19 +2,16 @@
 # A changed file is only reported. tasks/restart.yml applies it, one host at a time.
 - name: Start the Redis servers and sentinels
   sutazai.platform.clustered_service:
-    name: "{{ item }}"
-    restart_paths: "{{ __application_redis_restart_paths[item.partition('@')[0]] if '@' in item else [] }}"
-  loop: "{{ __application_redis_server_units + __application_redis_sentinel_units + ['application-redis'] }}"
-  vars:
-    __application_redis_own: "{{ __application_redis_etc }}/{{ item.partition('@')[2] }}"
-    __application_redis_restart_paths:
-      application-redis:
-        - /etc/systemd/system/application-redis@.service
-        - "{{ __application_redis_own }}/redis.conf"
-        - "{{ __application_redis_own }}/replication.conf"
-        - "{{ __application_redis_own }}/users.acl"
-      application-redis-sentinel:
-        - /etc/systemd/system/application-redis-sentinel@.service
-        - "{{ __application_redis_own }}/sentinel.conf"
-        - "{{ __application_redis_own }}/sentinel-users.acl"
+    units: >-
+      {%- set units = [] -%}
+      {%- for unit in __application_redis_server_units + __application_redis_sentinel_units -%}
+      {%- set kind, name = unit.split('@') -%}
+      {%- set paths = [__application_redis_etc ~ '/' ~ name] | product(__application_redis_read_at_start[kind]) | map('path_join') | list -%}
+      {%- set _ = units.append({'name': unit, 'restart_paths': ['/etc/systemd/system/' ~ kind ~ '@.service'] + paths}) -%}
+      {%- endfor -%}
+      {{ units + [{'name': 'application-redis'}] }}
   register: __application_redis_service
+  vars:
+    __application_redis_read_at_start:
+      application-redis: [redis.conf, replication.conf, users.acl]
+      application-redis-sentinel: [sentinel.conf, sentinel-users.acl]

@@ -37,11 +37,11 @@ __application_redis_missing: >-
   {%- endfor -%}
   {%- endfor -%}
   {{ missing }}
-__application_redis_stale: "{{ __application_redis_service.results | default([]) | selectattr('restart_needed') | map(attribute='item') | list }}"
+__application_redis_stale: "{{ __application_redis_service.units | default([]) | selectattr('restart_needed') | map(attribute='name') | list }}"
 # In check mode, the applications whose units a real run would have started.
 __application_redis_not_started: >-
   {{ application_redis_members | map('extract', hostvars) | map(attribute='__application_redis_service', default={})
-     | map(attribute='results', default=[]) | flatten | selectattr('started') | map(attribute='item') | map('split', '@') | map('last') | list
+     | map(attribute='units', default=[]) | flatten | selectattr('started') | map(attribute='name') | map('split', '@') | map('last') | list
      if ansible_check_mode else [] }}
 __application_redis_shared_files:
   - {path: "{{ __application_redis_etc }}", state: directory, mode: "0755"}

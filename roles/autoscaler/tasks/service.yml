@@ -1,10 +1,14 @@
 ---
-- name: Start and enable the autoscaler
+# A restart needs no order: the active controller releases its lock, and another one takes over.
+- name: Start or restart the autoscaler
   sutazai.platform.clustered_service:
-    name: "{{ item }}"
-    restart_paths: "{{ __autoscaler_restart_paths + ['/etc/systemd/system/' ~ item ~ '.service'] }}"
-  loop: "{{ __autoscaler_units }}"
-  register: __autoscaler_service
+    units: >-
+      {%- set units = [] -%}
+      {%- for unit in __autoscaler_units -%}
+      {%- set paths = __autoscaler_restart_paths + ['/etc/systemd/system/' ~ unit ~ '.service'] -%}
+      {%- set _ = units.append({'name': unit, 'restart_paths': paths, 'on_stale': 'restart'}) -%}
+      {%- endfor -%}
+      {{ units }}
 
 # A manager that has become an agent doesn't decide any more.
 - name: Check whether the autoscaler's controller is installed on this Swarm worker
@@ -32,10 +36,3 @@
     - name: Delete the systemd unit of the scaling controller
       sutazai.platform.files:
         files: [{path: "{{ __autoscaler_manager_unit }}", state: absent}]
-
-# At once: one that decides gives its lock back, and another one goes on.
-- name: Restart the autoscaler if the configuration has changed
-  sutazai.platform.clustered_service:
-    name: "{{ item }}"
-    state: restarted
-  loop: "{{ __autoscaler_service.results | selectattr('restart_needed') | map(attribute='item') | list }}"

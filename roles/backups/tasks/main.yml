@@ -1,6 +1,7 @@
 ---
-- name: Install the backup program, service and timer
-  sutazai.platform.files:
+- name: Install the backup program and start its timer
+  sutazai.platform.clustered_service:
+    name: "{{ backups_unit }}.timer"
     files:
       - {path: "/usr/local/lib/sutazai/{{ backups_name }}-backup", state: directory, mode: "0755"}
       - path: "/usr/local/lib/sutazai/{{ backups_name }}-backup/backup_files.py"
@@ -18,8 +19,3 @@
         content: "{{ lookup('sutazai.platform.template', 'backup.service.j2') }}"
       - path: "/etc/systemd/system/{{ backups_unit }}.timer"
         content: "{{ lookup('sutazai.platform.template', 'backup.timer.j2') }}"
-
-# A changed schedule counts from the unit's reload on, which this does where it is due.
-- name: Start the backup timer
-  sutazai.platform.clustered_service:
-    name: "{{ backups_unit }}.timer"

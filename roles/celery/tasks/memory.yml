@@ -1,15 +1,10 @@
 ---
 # Workers that lose track of a store or a shard would report "no passages" as a success.
-- name: Check whether the workers are already configured
-  ansible.builtin.stat:
-    path: "{{ __celery_settings_file }}"
-  register: __celery_former
-
 - name: Read the workers' current settings
   ansible.builtin.slurp:
     src: "{{ __celery_settings_file }}"
   register: __celery_former_settings
-  when: __celery_former.stat.exists
+  failed_when: __celery_former_settings.content is undefined and __celery_former_settings.msg is not search('(?i)file not found') # a new host
 
 - name: Fail if agents would lose their memory
   ansible.builtin.assert:

@@ -1,16 +1,12 @@
 ---
-- name: Write the systemd unit of the DNS forwarder
-  sutazai.platform.files:
-    files:
-      - path: /etc/systemd/system/consul-dns.service
-        content: "{{ lookup('sutazai.platform.template', 'consul-dns.service.j2') }}"
-  when: __consul_host.resolver == 'file'
-
-- name: Start the DNS forwarder
+- name: Install and start the DNS forwarder
   sutazai.platform.clustered_service:
     name: consul-dns
     restart_paths: [/etc/systemd/system/consul-dns.service]
     on_stale: restart
+    files:
+      - path: /etc/systemd/system/consul-dns.service
+        content: "{{ lookup('sutazai.platform.template', 'consul-dns.service.j2') }}"
   when: __consul_host.resolver == 'file'
 
 - name: Point /etc/resolv.conf to the DNS forwarder
@@ -20,27 +16,20 @@
   when: __consul_host.resolver == 'file'
 
 - name: Configure systemd-resolved to forward .consul queries to Consul
-  sutazai.platform.files:
+  sutazai.platform.clustered_service:
+    name: consul-dns-scope
+    restart_paths: [/etc/systemd/system/consul-dns-scope.service]
+    on_stale: restart
     files:
       - {path: /etc/systemd/resolved.conf.d, state: directory, mode: "0755"}
       - path: /etc/systemd/resolved.conf.d/consul.conf
         content: "{{ lookup('sutazai.platform.template', 'resolved.conf.j2') }}"
       - path: /etc/systemd/system/consul-dns-scope.service
         content: "{{ lookup('sutazai.platform.template', 'consul-dns-scope.service.j2') }}"
-  when: __consul_host.uses_resolved
-
-- name: Start the resolver scope for .consul
-  sutazai.platform.clustered_service:
-    name: consul-dns-scope
-    restart_paths: [/etc/systemd/system/consul-dns-scope.service]
-    on_stale: restart
-  when: __consul_host.uses_resolved
-
-- name: Apply the systemd-resolved configuration
-  sutazai.platform.clustered_service:
-    name: systemd-resolved
-    restart_paths: [/etc/systemd/resolved.conf.d/consul.conf]
-    on_stale: restart
+    units:
+      - name: systemd-resolved
+        restart_paths: [/etc/systemd/resolved.conf.d/consul.conf]
+        on_stale: restart
   when: __consul_host.uses_resolved
 
 - name: Link /etc/resolv.conf to the stub listener of systemd-resolved

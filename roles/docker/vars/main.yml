@@ -39,9 +39,12 @@ __docker_files:
   - path: "{{ __docker_configuration }}"
     content: "{{ __docker_settings | combine(__docker_metrics, __docker_dns, docker_extra_settings) | to_nice_json }}\n"
 __docker_registries: /etc/docker/certs.d
-__docker_registry_directories: >-
-  {%- set found = [] -%}
-  {%- for path in [__docker_registries] + docker_registries | map(attribute='host') | map('regex_replace', '^', __docker_registries ~ '/') | list -%}
+# Links, so that a renewed CA is trusted at once. Docker reads these directories at each request.
+__docker_registry_files: >-
+  {%- set found = [{'path': __docker_registries, 'state': 'directory', 'mode': '0755'}] -%}
+  {%- for registry in docker_registries -%}
+  {%- set path = __docker_registries ~ '/' ~ registry.host -%}
   {%- set _ = found.append({'path': path, 'state': 'directory', 'mode': '0755'}) -%}
+  {%- set _ = found.append({'path': path ~ '/ca.crt', 'state': 'link', 'src': registry.ca_file}) -%}
   {%- endfor -%}
   {{ found if docker_registries else [] }}

@@ -1,21 +1,11 @@
 ---
-- name: Write the Fabio configuration and systemd unit
+- name: Write the Fabio configuration, certificate links and systemd unit
   sutazai.platform.files:
-    files: "{{ __fabio_files }}"
+    files: "{{ __fabio_files + (__fabio_links if fabio_tls_enabled else []) }}"
+  vars:
+    # Fabio pairs a certificate with its key by these names, and reloads them by itself.
+    __fabio_links:
+      - {path: "{{ __fabio_certificates }}/host-cert.pem", state: link, src: "{{ fabio_tls_cert_file }}"}
+      - {path: "{{ __fabio_certificates }}/host-key.pem", state: link, src: "{{ fabio_tls_key_file }}"}
   diff: false
   no_log: true
-
-# Under names by which Fabio finds a pair; it looks for new content by itself.
-- name: Link the host certificate and key into Fabio's certificate directory
-  ansible.builtin.file:
-    path: "{{ __fabio_certificates }}/{{ item.name }}"
-    src: "{{ item.file }}"
-    state: link
-    force: true # in check mode a fresh host has none yet
-    follow: false
-  loop:
-    - {name: host-cert.pem, file: "{{ fabio_tls_cert_file }}"}
-    - {name: host-key.pem, file: "{{ fabio_tls_key_file }}"}
-  loop_control:
-    label: "{{ item.name }}"
-  when: fabio_tls_enabled

@@ -9,17 +9,12 @@
       - {path: /etc/postgresql-common/createcluster.d/sutazai-offsite.conf, content: create_main_cluster = false}
   when: __offsite_needs_server
 
-- name: Install restic and the programs for the drill
+- name: Install restic and the drill's programs, and create the drill's user
   sutazai.platform.packages:
     name: "{{ ['restic', 'ca-certificates', 'iproute2'] + (__offsite_server_packages if __offsite_needs_server else []) }}"
-
-- name: Create the user that runs the drill's servers
-  ansible.builtin.user:
-    name: "{{ __offsite_user }}"
-    system: true
-    create_home: false
-    home: /nonexistent
-    shell: /usr/sbin/nologin
+    user:
+      name: "{{ __offsite_user }}"
+      home: /nonexistent
 
 - name: Install the upload program
   sutazai.platform.files:

@@ -1,12 +1,10 @@
 ---
-- name: Install the upload and drill units
-  sutazai.platform.files:
-    files: "{{ __offsite_unit_files }}"
-
-- name: Start the upload and drill timers
+- name: Install and start the upload and drill timers
   sutazai.platform.clustered_service:
-    name: "sutazai-offsite-{{ item }}.timer"
-  loop: [upload, drill]
+    files: "{{ __offsite_unit_files }}"
+    units:
+      - name: sutazai-offsite-upload.timer
+      - name: sutazai-offsite-drill.timer
 
 # After the timers have started, so that the other stores are uploaded.
 - name: Fail if the bucket has the backups of an earlier host

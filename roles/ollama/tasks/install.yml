@@ -1,11 +1,11 @@
 ---
-- name: Create the Ollama system user
-  ansible.builtin.user:
-    name: "{{ __ollama_user }}"
-    system: true
-    home: "{{ ollama_data_directory }}"
-    create_home: false
-    shell: /usr/sbin/nologin
+- name: Create the Ollama system user, and detect GPU devices and the NVIDIA driver
+  sutazai.platform.files:
+    user:
+      name: "{{ __ollama_user }}"
+      home: "{{ ollama_data_directory }}"
+    look_for: [/dev/kfd, /dev/dri/renderD128, /usr/bin/nvidia-modprobe]
+  register: __ollama_host_files
 
 - name: Install zstd to extract the Ollama archive
   sutazai.platform.packages:
@@ -31,6 +31,7 @@
 - name: Fetch the model files
   ansible.builtin.include_role:
     name: sutazai.platform.artifact
+    rolespec_validate: false # this role's argument spec has validated ollama_models
   vars:
     artifact_name: "model-{{ part.name }}"
     artifact_version: "{{ part.sha256 | replace('sha256:', '') }}"
@@ -42,17 +43,11 @@
   loop: "{{ __ollama_files }}"
   loop_control: {loop_var: part, label: "{{ part.name }}"}
 
-- name: Detect GPU devices
+- name: Read the groups of the GPU devices
   ansible.builtin.stat:
     path: "{{ item }}"
-  loop: [/dev/kfd, /dev/dri/renderD128]
+  loop: "{{ __ollama_host_files.found_paths | select('match', '/dev/') | list }}"
   register: __ollama_devices
-
-- name: Detect the NVIDIA driver
-  ansible.builtin.stat:
-    path: /usr/bin/nvidia-modprobe
-    get_checksum: false
-  register: __ollama_nvidia
 
 - name: Write the Ollama systemd unit
   sutazai.platform.files:

@@ -1,8 +1,12 @@
 ---
 # Debian's package makes a cluster "main" of its own and starts it, unless this says otherwise before it is installed.
 # (Patroni's unit waits for config.yml, the last file written.)
-- name: Prevent the Debian package from creating a default cluster
-  sutazai.platform.files:
+- name: Install PostgreSQL and Patroni without a default cluster
+  sutazai.platform.packages:
+    # pgBackRest comes along, configured or not: PostgreSQL gives up when its restore_command isn't found, and goes on when that fails.
+    name: >-
+      {{ __patroni_packages + (['pgbackrest'] if patroni_backup_stanza else []) + (['locales'] if __patroni_locale_to_make else [])
+         + (__patroni_pgvector_packages if __patroni_agent_memory else []) }}
     files:
       - {path: /etc/postgresql-common, state: directory, mode: "0755"}
       - path: /etc/postgresql-common/createcluster.conf
@@ -10,22 +14,9 @@
           # Managed by Ansible: the cluster is Patroni's.
           create_main_cluster = false
           start_conf = 'manual'
-
-# pgBackRest comes along, configured or not: PostgreSQL gives up when its restore_command isn't found, and goes on when that fails.
-- name: Install the PostgreSQL and Patroni packages
-  sutazai.platform.packages:
-    name: >-
-      {{ __patroni_packages + (['pgbackrest'] if patroni_backup_stanza else []) + (['locales'] if __patroni_locale_to_make else [])
-         + (__patroni_pgvector_packages if __patroni_agent_memory else []) }}
-
-- name: Add the postgres user to the TLS key group
-  ansible.builtin.user:
-    name: postgres
-    groups: ["{{ patroni_tls_group }}"]
-    append: true
-    system: true
-    create_home: false
-  when: not ansible_check_mode or __patroni_host.user_present
+    user:
+      name: postgres
+      groups: ["{{ patroni_tls_group }}"]
 
 - name: Create the PostgreSQL data directory
   sutazai.platform.files:

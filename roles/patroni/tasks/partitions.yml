@@ -1,11 +1,7 @@
 ---
 # On every member, as each may become the leader; where it isn't, there is nothing to do. With the code of the module that makes the
 # tables, so that both mean the same by a rule.
-- name: Install the partition maintenance script and timer
-  sutazai.platform.files:
-    files: "{{ __patroni_partition_files }}"
-
-# A changed schedule counts from the unit's reload on, which this does where it is due.
-- name: Start the partition maintenance timer
+- name: Install the partition maintenance script and start its timer
   sutazai.platform.clustered_service:
     name: patroni-partitions.timer
+    files: "{{ __patroni_partition_files }}"

@@ -1,17 +1,18 @@
 ---
 # A restart would cut off a backup that is being taken; the server reads all that is here again on a reload.
-- name: Start or reload the pgBackRest TLS server
+- name: Start or reload the pgBackRest TLS server, and start the timers
   sutazai.platform.clustered_service:
     name: pgbackrest
     reload_paths:
       - "{{ __pgbackrest_configuration_file }}"
       - "{{ pgbackrest_tls_cert_file }}"
       - "{{ pgbackrest_tls_ca_file }}"
-
-- name: Start the pgBackRest timers
-  sutazai.platform.clustered_service:
-    name: "pgbackrest-{{ item }}.timer"
-  loop: "{{ __pgbackrest_scheduled | map('regex_replace', '^', 'backup-') | list + (['gap'] if __pgbackrest_is_repository else []) }}"
+    units: >-
+      {%- set units = [] -%}
+      {%- for type in __pgbackrest_scheduled -%}
+      {%- set _ = units.append({'name': 'pgbackrest-backup-' ~ type ~ '.timer'}) -%}
+      {%- endfor -%}
+      {{ units + ([{'name': 'pgbackrest-gap.timer'}] if __pgbackrest_is_repository else []) }}
 
 - name: Stop the pgBackRest timers that are no longer configured
   sutazai.platform.clustered_service:

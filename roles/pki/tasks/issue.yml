@@ -53,12 +53,10 @@
   when: not ansible_check_mode
 
 - name: Stage the new certificate on the host
-  ansible.builtin.copy:
-    content: "{{ __pki_signed.certificate | default('(signed when this runs without --check)') }}"
-    dest: "{{ __pki_certificate }}.next"
-    owner: root
-    group: root
-    mode: "0644"
+  sutazai.platform.files:
+    files:
+      - path: "{{ __pki_certificate }}.next"
+        content: "{{ __pki_signed.certificate | default('(signed when this runs without --check)') }}"
   diff: false
 
 - name: Activate the new key and certificate

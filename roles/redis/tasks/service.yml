@@ -15,7 +15,13 @@
   when: redis_mode == 'sentinel'
 
 # After the reloads: until then the running Redis may know only the older password, which is still in this file.
-- name: Save the Redis admin password for later reloads
+- name: Save the Redis admin password for later reloads, and remove obsolete files
   sutazai.platform.files:
-    files: "{{ __redis_credentials_files }}"
+    files: "{{ __redis_credentials_files + (__redis_obsolete_files if redis_mode == 'sentinel' else []) }}"
+  vars:
+    __redis_obsolete_files: # the socket-activated health check of earlier releases
+      - {path: "/etc/systemd/system/sockets.target.wants/{{ __redis_role_unit }}.socket", state: absent}
+      - {path: "/etc/systemd/system/{{ __redis_role_unit }}.socket", state: absent}
+      - {path: "/etc/systemd/system/{{ __redis_role_unit }}@.service", state: absent}
+      - {path: "{{ __redis_role_script }}", state: absent}
   no_log: true

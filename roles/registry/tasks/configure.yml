@@ -1,17 +1,11 @@
 ---
-# Before the package, which starts its registry at once: with these settings, not with Debian's, which lets everybody in.
-- name: Create the registry system user with access to the TLS key
-  ansible.builtin.user:
-    name: "{{ __registry_user }}"
-    groups: ["{{ registry_tls_group }}"]
-    append: true
-    system: true
-    home: /var/lib/docker-registry
-    create_home: false
-    shell: /usr/sbin/nologin
-
-- name: Write the registry's configuration and systemd units
+# Before the package, which starts the registry at once. Debian's configuration has no authentication.
+- name: Create the registry's user, configuration and systemd units
   sutazai.platform.files:
+    user:
+      name: "{{ __registry_user }}"
+      groups: ["{{ registry_tls_group }}"]
+      home: /var/lib/docker-registry
     files: "{{ __registry_files }}"
   diff: false
   no_log: true

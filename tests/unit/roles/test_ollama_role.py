@@ -15,7 +15,7 @@ def role(generating: tuple[str, ...] = ("assistant",), nvidia: bool = False, **v
         "group_names": ["ollama"],
         "ollama_models": MODELS,
         "__ollama_devices": {"results": []},
-        "__ollama_nvidia": {"stat": {"exists": nvidia}},
+        "__ollama_host_files": {"found_paths": ["/usr/bin/nvidia-modprobe"] if nvidia else []},
         "__ollama_sizing": {"parallel": 7, "generating_models": list(generating)},
     }
     return Role("ollama", host, **variables)

@@ -1,7 +1,7 @@
 ---
 # A sentinel that watches nothing may be restarted at once. One that does has its turn with the server beside it, in tasks/restart.yml.
 # Changed passwords it gets at once, as the servers have done.
-- name: Start Redis Sentinel
+- name: Start Redis Sentinel and the master health check
   sutazai.platform.clustered_service:
     name: "{{ __redis_sentinel_unit }}"
     restart_paths:
@@ -10,18 +10,8 @@
       - "/etc/systemd/system/{{ __redis_sentinel_unit }}.service.d/sutazai.conf"
     reload_paths: ["{{ __redis_sentinel_acl_file }}", "{{ __redis_sentinel_credentials_file }}"]
     on_stale: "{{ 'report' if __redis_host.sentinel_member else 'restart' }}"
+    units:
+      - name: "{{ __redis_role_unit }}"
+        restart_paths: ["{{ __redis_role_script }}.py", "/etc/systemd/system/{{ __redis_role_unit }}.service"]
+        on_stale: restart
   register: __redis_sentinel_service
-
-- name: Start the Redis master health check
-  sutazai.platform.clustered_service:
-    name: "{{ __redis_role_unit }}"
-    restart_paths: ["{{ __redis_role_script }}.py", "/etc/systemd/system/{{ __redis_role_unit }}.service"]
-    on_stale: restart
-
-- name: Remove the socket-activated Redis health check that earlier releases installed
-  sutazai.platform.files:
-    files:
-      - {path: "/etc/systemd/system/sockets.target.wants/{{ __redis_role_unit }}.socket", state: absent}
-      - {path: "/etc/systemd/system/{{ __redis_role_unit }}.socket", state: absent}
-      - {path: "/etc/systemd/system/{{ __redis_role_unit }}@.service", state: absent}
-      - {path: "{{ __redis_role_script }}", state: absent}
