@@ -29,7 +29,7 @@ argument_specs:
       backups_program:
         description: Python source of the backup program. The default is C(files/take-backup) in the including role.
         type: str
-        default: "{{ lookup('ansible.builtin.file', ansible_parent_role_paths[0] ~ '/files/take-backup') }}"
+        # No default here: Ansible evaluates it even if the variable is set, and a play is no including role.
       backups_user:
         description: System user and group that run the backup program. Only this user and root can read the backups.
         type: str
