@@ -703,7 +703,7 @@ components:
     speaks: each
     operations:
       <<: *stateless
-      rotation: {shared: Each new connection reads the CA}
+      rotation: {tasks: A new Redis password restarts it. Each new connection reads the CA}
     roles:
       redis_copier:
         loads_ca: itself

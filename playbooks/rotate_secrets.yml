@@ -14,7 +14,7 @@
     rotate_secrets_before: "{{ now().timestamp() | int }}"
     __rotate_secrets_components: [consul_tokens, gossip_key, certificates, ca, rabbitmq, redis, postgresql]
     # A host that is left out of these rotations would lose its connections to the others.
-    __rotate_secrets_groups: {all: [all], ca: [all], gossip_key: [all], redis: [redis, agents, swarm_managers],
+    __rotate_secrets_groups: {all: [all], ca: [all], gossip_key: [all], redis: [redis, redis_copier, agents, swarm_managers],
                               postgresql: [postgresql, agents, swarm_managers], rabbitmq: [rabbitmq, agents, flower, swarm_managers]}
     __rotate_secrets_left_out: >-
       {{ __rotate_secrets_groups[rotate_secrets_component] | default([]) | select('in', groups) | map('extract', groups) | flatten
@@ -70,7 +70,7 @@
   ansible.builtin.import_playbook: preflight.yml
   vars: {__preflight_hosts: []}
 
-- name: Check the agents and the workers
+- name: Check the stores' clients
   ansible.builtin.import_playbook: parts/rotate/check_clients.yml
 
 - name: Rotate the Consul tokens

@@ -391,3 +391,44 @@ def test_redis_keeps_a_password_until_its_clients_have_the_new_one(clients):
     assert done.returncode == 0, done.stdout + done.stderr
     assert clients.noted() == ["old new old"]
     assert (clients.directory / "redis.password").read_text() == "new\n"
+
+
+def test_the_redis_exporter_and_the_copier_get_their_new_passwords(tmp_path):
+    service = """
+import os
+from ansible.module_utils import basic
+
+given = basic._load_params()
+with open(os.environ["LOG"], "a") as file:
+    print(given["name"], given.get("on_stale", "reload"), file=file)
+basic.AnsibleModule({key: {"type": "raw"} for key in given if key[0] != "_"}).exit_json()
+"""
+    platform = Platform(
+        tmp_path,
+        "rotate_secrets",
+        {"redis": ["node"], "redis_copier": ["copier"]},
+        {"clustered_service": service},
+        ["roles/redis", "roles/redis_copier", "plugins/modules"],
+        **{f"redis_{user}_password": "new" for user in ("admin", "replication", "application", "metrics", "copier")},
+        platform_address="127.0.0.1",
+    )
+    for name in ("preflight", "smoke_test"):
+        platform.write(f"playbooks/{name}.yml", [{"hosts": "all", "tasks": []}])
+    for name in ("redis/tasks/verify", "redis/tasks/rotate", "redis_copier/tasks/verify"):
+        platform.write(f"roles/{name}.yml", [])
+    platform.write("roles/exporter/tasks/main.yml", [platform.note("exporter {{ exporter_password }}")])
+    password = tmp_path / "cluster.password"
+    password.write_text("old\n")
+    copier = {"__redis_copier_configuration": str(tmp_path), "__redis_copier_user": "root"}
+
+    assert "these Redis users: admin." in " ".join(rotate(platform, "redis", **copier).stdout.split())
+    assert platform.noted() == []
+    done = rotate(platform, "redis", redis_previous_admin_password="old", **copier)
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert platform.noted() == ["redis-server reload", "exporter new", "sutazai-redis-copier restart"]
+    assert password.read_text() == "new\n"
+
+    password.unlink()  # as at the end of a migration
+    assert rotate(platform, "redis", **copier).returncode == 0
+    assert platform.noted() == ["redis-server reload", "exporter new"]
+    assert not password.exists()

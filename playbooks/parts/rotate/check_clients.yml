@@ -14,3 +14,12 @@
     - name: Read the workers' logins
       ansible.builtin.include_role: {name: sutazai.platform.celery, tasks_from: rotate_check}
       when: "'agents' in group_names and __rotate_stores | length > 0"
+
+- name: Check the Redis copier
+  hosts: "{{ groups['redis_copier'] | default([]) | select('in', groups['rotate_secrets_redis'] | default([])) | list }}"
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Read the Redis copier's login
+      ansible.builtin.include_role: {name: sutazai.platform.redis_copier, tasks_from: rotate_check}

@@ -14,6 +14,7 @@
       vars:
         redis_client_logins: >-
           {{ (hostvars.values() | map(attribute='__agent_redis_logins', default=[]) | list
+              + hostvars.values() | map(attribute='__redis_copier_logins', default=[]) | list
               + hostvars.values() | map(attribute='__celery_redis_logins', default=[]) | list) | flatten(levels=1) }}
 
 - name: Switch to the new Redis passwords, one node at a time
@@ -49,3 +50,12 @@
       ansible.builtin.include_role:
         name: sutazai.platform.celery
         tasks_from: rotate_redis
+
+- name: Switch the Redis copier to the new password
+  hosts: "{{ groups['redis_copier'] | default([]) | select('in', groups['rotate_secrets_redis'] | default([])) | list }}"
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Restart the Redis copier if its password has changed
+      ansible.builtin.include_role: {name: sutazai.platform.redis_copier, tasks_from: rotate}

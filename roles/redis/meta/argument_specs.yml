@@ -497,6 +497,7 @@ argument_specs:
       - Previous passwords stay valid while their variables are set. Run again without these variables to revoke them.
       - In V(sentinel) mode, the sentinel accepts the same passwords.
     options:
+      redis_metrics_password: *redis_metrics_password
       redis_client_logins:
         description: Logins that must stay valid, each as a user name and the SHA-256 digest of a password. Set by C(sutazai.platform.rotate_secrets).
         type: list

@@ -39,11 +39,11 @@ argument_specs:
         description: Addresses of the cluster nodes, as C(host:port).
         type: list
         elements: str
-      redis_copier_user:
+      redis_copier_user: &user
         description: ACL user with which the copier writes to the cluster, pauses writes, and changes the users in O(redis_copier_clients).
         type: str
         default: admin
-      redis_copier_password:
+      redis_copier_password: &password
         description: Password of O(redis_copier_user). Required without O(redis_copier_application).
         type: str
         default: ""
@@ -55,7 +55,7 @@ argument_specs:
         type: list
         elements: str
         default: []
-      redis_copier_application:
+      redis_copier_application: &application
         description: >-
           Name of the entry in C(applications) whose Redis is the target. The role then derives the addresses, the login and the users to fence, and
           ignores O(redis_copier_nodes), O(redis_copier_user), O(redis_copier_password) and O(redis_copier_clients).
@@ -146,6 +146,16 @@ argument_specs:
     short_description: Restart the replica and the copier
     description: Restarts the copier and the local replica of the old server. After the restart, the copier compares all keys again.
     options: {redis_copier_wait_seconds: *wait}
+  rotate_check:
+    short_description: Read the copier's login before a password rotation
+    description: Records the logins that the platform's Redis must accept during the rotation. Changes nothing.
+    options: {redis_copier_user: *user, redis_copier_password: *password, redis_copier_application: *application}
+  rotate:
+    short_description: Switch the copier to its new password
+    description: >-
+      Restarts the copier if its password has changed. Run C(rotate_check) first. Skips a finished migration, and a copier whose target is an
+      application's Redis.
+    options: {redis_copier_password: *password, redis_copier_application: *application, redis_copier_wait_seconds: *wait}
   drain:
     short_description: Stop the copier on this host
     description: Stops the copier on this host. The copier starts again when the host reboots.
