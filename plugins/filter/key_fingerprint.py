@@ -28,12 +28,9 @@ _value:
   type: str
 """
 
-import hmac
 from collections.abc import Callable
 
-
-def key_fingerprint(key: str) -> str:
-    return hmac.digest(key.encode(), b"fingerprint", "sha256").hex()
+from ansible_collections.sutazai.platform.plugins.module_utils.common.keys import key_fingerprint
 
 
 class FilterModule:

@@ -10,6 +10,7 @@ description:
   - Compares the CA, C(identity.keys) and C(applications.key) on the controller with the hosts' fingerprints. The role C(pki) runs this action.
   - Reads the variables C(platform_state_directory) and C(pki_ca_passphrase).
   - If C(platform_identity_keys) or C(platform_applications_key) is set, compares that variable instead of the file.
+  - Also fails if the load balancers would switch to a signing key that a running agent lacks.
 options:
   hosts:
     description: The result of M(sutazai.platform.deployed_keys_info) for each host.

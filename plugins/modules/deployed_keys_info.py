@@ -15,6 +15,10 @@ options:
     description: The directory of C(ca.crt) and C(host.crt).
     type: path
     required: true
+  agent_service:
+    description: The agents' Swarm service. If set, the module also reads the signing keys of that service's containers on this host.
+    type: str
+    default: ""
 attributes:
   check_mode:
     description: Changes nothing.
@@ -34,6 +38,7 @@ deployed:
   description:
     - C(trusted) and C(issued) list the PEM certificates in C(ca.crt) and C(host.crt). C(managed) is true if the role C(pki) installed them.
     - C(identity) lists the fingerprints of the load balancer's signing keys.
+    - With O(agent_service), C(agents) lists the fingerprints that each running agent accepts, or C(agents_error) explains why they are unknown.
     - C(passwords) maps each C(application/store) to the SHA-256 digest of its derived password.
   type: dict
   returned: if the host was read
@@ -41,11 +46,12 @@ deployed:
 
 import hashlib
 import re
+import subprocess
 from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.sutazai.platform.plugins.module_utils.common.keys import CERTIFICATE
+from ansible_collections.sutazai.platform.plugins.module_utils.common.keys import CERTIFICATE, key_fingerprint
 
 
 def matches(path: Path, pattern: str) -> list[Any]:
@@ -79,10 +85,30 @@ def deployed(tls: Path, etc: Path) -> dict[str, Any]:
     }
 
 
-def main() -> None:
-    module = AnsibleModule({"tls_directory": {"type": "path", "required": True}}, supports_check_mode=True)
+def docker(*arguments: str, check: bool = True) -> list[str]:
+    return subprocess.run(
+        ["docker", *arguments], capture_output=True, text=True, timeout=20, check=check
+    ).stdout.split()
+
+
+def agent_keys(service: str) -> dict[str, Any]:
+    """Reads the containers' files, because Swarm's API returns no secrets. A broken Docker must not hide the other keys."""
     try:
-        module.exit_json(changed=False, deployed=deployed(Path(module.params["tls_directory"]), Path("/etc")))
+        containers = docker("ps", "--quiet", f"--filter=label=com.docker.swarm.service.name={service}")
+        # If the autoscaler has just removed a container, the command fails but still prints the others.
+        pids = docker("inspect", "--format={{.State.Pid}}", *containers, check=False) if containers else []
+        found = [matches(Path("/proc", pid, "root/run/secrets/identity.keys"), r"\S+") for pid in pids]
+    except (OSError, subprocess.SubprocessError) as error:
+        return {"agents_error": str(error)}
+    return {"agents": [[key_fingerprint(key) for key in keys] for keys in found if keys]}
+
+
+def main() -> None:
+    options = {"tls_directory": {"type": "path", "required": True}, "agent_service": {"type": "str", "default": ""}}
+    module = AnsibleModule(options, supports_check_mode=True)
+    agents = agent_keys(module.params["agent_service"]) if module.params["agent_service"] else {}
+    try:
+        module.exit_json(changed=False, deployed=deployed(Path(module.params["tls_directory"]), Path("/etc")) | agents)
     except OSError as error:
         module.fail_json(msg=str(error))
 

@@ -8,8 +8,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.sutazai.platform.plugins.filter.key_fingerprint import key_fingerprint
 from ansible_collections.sutazai.platform.plugins.module_utils.applications.stores import with_passwords
+from ansible_collections.sutazai.platform.plugins.module_utils.common.keys import key_fingerprint
 from ansible_collections.sutazai.platform.plugins.plugin_utils import ca_comparison
 from ansible_collections.sutazai.platform.plugins.plugin_utils.stored_keys import APPLICATIONS, IDENTITY, KeyFile, read
 
@@ -87,4 +87,27 @@ class Comparison:
         return (
             f"{file.variable} lacks the key that these hosts use: {', '.join(names)}. Restore the previous value from "
             f"your vault or from {file.name}. To replace the key instead, add -e pki_replace_keys={codes}. {EFFECTS[file]}"
+        )
+
+    def signing_changes(self, keys: Mapping[str, list[str]]) -> set[tuple[str, str]]:
+        """The old and new fingerprints of the load balancers that are about to sign with another of their keys."""
+        changes = set()
+        for name, listed in keys.items():
+            first, *others = map(key_fingerprint, listed)
+            changes |= {(old, first) for old in self.hosts[name]["identity"] if old in others and old != first}
+        return changes
+
+    def unprepared_agents(self, changes: Collection[tuple[str, str]]) -> str:
+        """The error, or "", for agents that accept the old signing key but not the new one."""
+        names = [
+            name
+            for name, host in self.hosts.items()
+            if any(old in agent and new not in agent for agent in host.get("agents", []) for old, new in changes)
+        ]
+        if not names:
+            return ""
+        return (
+            f"The load balancers would sign with a new key, but the agents on these hosts lack that key: {', '.join(names)}. "
+            f"Set {IDENTITY.variable} to [old, new], and run the playbook agents. Then put the new key first "
+            "(docs/lookup/gateway.md#rotate-the-signing-key). Nothing was changed."
         )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 import re
 import shutil
 import subprocess
@@ -12,7 +13,7 @@ import pytest
 from ansible_collections.sutazai.platform.plugins.filter.key_fingerprint import key_fingerprint
 from ansible_collections.sutazai.platform.plugins.plugin_utils.key_comparison import password_digest
 
-from tests.integration.modules import run_ansible
+from tests.integration.modules import ROOT, run_ansible
 from tests.integration.noting_roles import Platform
 
 DOWN = """
@@ -116,3 +117,43 @@ def test_the_inventorys_keys_change_only_in_a_rotation_or_with_consent(tmp_path:
         consent = re.findall(r"pki_replace_keys=([\w,-]+)", message)[0]
     assert not error([new], new, consent)
     assert error([new], "x" * 32, consent)
+
+
+@pytest.mark.parametrize("in_inventory", [True, False])
+def test_the_signing_key_changes_only_after_all_agents_have_it(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, in_inventory: bool
+) -> None:
+    old, new = "o" * 32, "n" * 32
+    module = (ROOT / "plugins/modules/deployed_keys_info.py").read_text()
+    platform = Platform(
+        tmp_path,
+        "parts/check_keys",
+        {"load_balancers": ["edge"], "swarm_managers": ["node"]},
+        {"deployed_keys_info": re.sub(r'"/(etc|proc)"', f'"{tmp_path}"', module)},
+        parts=("roles/pki", "plugins/modules", "plugins/action"),
+        platform_state_directory=str(tmp_path),
+        platform_tls_directory=str(tmp_path),
+        agent_name="own",
+        **({"platform_identity_keys": [new, old]} if in_inventory else {}),
+    )
+    files = {
+        "identity.keys": old if in_inventory else f"{new}\n{old}",
+        "haproxy/haproxy.cfg": f"{key_fingerprint(old)} if {{ path /identity }}",
+        "1/root/run/secrets/identity.keys": f"{old}\n{new}",
+        "2/root/run/secrets/identity.keys": old,
+        "docker": '#!/bin/sh\ncase "$*" in ps*name=own) echo a b c ;; inspect*"a b c") echo 1 2 0 ;; esac',
+    }
+    for name, text in files.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text)
+    (tmp_path / "docker").chmod(0o755)
+    monkeypatch.setenv("DOCKER_HOST", f"unix://{tmp_path}/none")
+    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
+
+    done = platform.run(None, "--limit=edge", "--check", "-v")
+    output = " ".join((done.stdout + done.stderr).split())
+    assert done.returncode and "agents on these hosts lack that key: node." in output, output
+    assert old not in output and new not in output
+    (tmp_path / "2/root/run/secrets/identity.keys").write_text(f"{old}\n{new}")
+    done = platform.run()
+    assert done.returncode == 0, done.stdout + done.stderr

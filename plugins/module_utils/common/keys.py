@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hmac
 import re
 
 CERTIFICATE = r"-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----"
@@ -10,3 +11,7 @@ CERTIFICATE = r"-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----"
 def is_key(value: object) -> bool:
     """At least 32 ASCII characters without spaces."""
     return isinstance(value, str) and re.fullmatch(r"[!-~]{32,}", value) is not None
+
+
+def key_fingerprint(key: str) -> str:
+    return hmac.digest(key.encode(), b"fingerprint", "sha256").hex()

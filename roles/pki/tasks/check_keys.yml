@@ -5,6 +5,9 @@
     tls_directory: >-
       {{ pki_directory if __pki_host == inventory_hostname
          else hostvars[__pki_host].pki_directory | default(hostvars[__pki_host].platform_tls_directory) | default(pki_directory) }}
+    agent_service: >-
+      {{ hostvars[groups['swarm_managers'][0]].agent_name | default('ai-agent')
+         if groups.get('load_balancers') and groups.get('swarm_managers') and __pki_host in groups['swarm_managers'] + groups.get('agents', []) else '' }}
   delegate_to: "{{ __pki_host }}"
   loop: "{{ __pki_hosts_to_read }}"
   loop_control: {loop_var: __pki_host}
