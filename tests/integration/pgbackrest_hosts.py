@@ -46,6 +46,7 @@ class Host:
             files += role.value("__pgbackrest_member_files")
             text = Path(pgbackrest_archive.__file__).read_text()
             text = text.replace(pgbackrest_archive.CONFIGURATION, str(self.configuration))
+            text = text.replace(pgbackrest_archive.RUNTIME, str(self.directory / "spool"))
             self.program.write_text(text.replace(pgbackrest_archive.SPOOL, str(self.directory / "spool")))
         for file in files:
             path = self.directory / Path(file["path"]).name

@@ -14,7 +14,8 @@ PROGRAM = Path(__file__).resolve().parents[2] / "roles" / "patroni" / "files" / 
 def ask(tmp_path):
     """Runs the program with a pgBackRest that does as told, and counts how often that was asked."""
     program = tmp_path / "patroni-archive-get"
-    text = PROGRAM.read_text().replace("/var/spool/pgbackrest", str(tmp_path))
+    text = PROGRAM.read_text().replace("/run/postgresql", str(tmp_path))
+    text = text.replace("/var/spool/pgbackrest", str(tmp_path / "unwritable"))  # no promotion may depend on that disk
     program.write_text(text.replace("/usr/local/lib/sutazai", str(tmp_path)).replace("date +%s%3N", "cat clock"))
     (tmp_path / "clock").write_text("0")
     program.chmod(0o755)
@@ -63,7 +64,7 @@ def test_a_repository_that_hangs_costs_five_seconds_once(ask, tmp_path):
 
 def test_it_is_asked_again_later(ask, tmp_path):
     assert ask("exit 103") == (1, 1)
-    subprocess.run(["touch", "--date=-2 minutes", tmp_path / "away"], check=True)
+    subprocess.run(["touch", "--date=-2 minutes", tmp_path / "pgbackrest-away"], check=True)
     assert ask("exit 0") == (0, 2)
 
 
@@ -79,5 +80,5 @@ def test_a_promotion_waits_only_twice_for_a_slow_repository(ask, tmp_path, sever
 
     # A lagging standby gets other files at once, and the missing file after a short time.
     assert [ask(f"{slow} 0", "000000020000000000000001") for _ in range(2)] == [(0, 3), (0, 4)]
-    subprocess.run(["touch", "--date=-16 seconds", tmp_path / "missing-RECOVERYXLOG"], check=True)
+    subprocess.run(["touch", "--date=-16 seconds", tmp_path / "pgbackrest-missing-RECOVERYXLOG"], check=True)
     assert ask("exit 0", segment) == (0, 5)

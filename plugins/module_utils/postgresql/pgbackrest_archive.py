@@ -25,6 +25,7 @@ from collections.abc import Callable, Mapping, Sequence
 
 CONFIGURATION = "/etc/pgbackrest/pgbackrest.conf"
 SPOOL = "/var/spool/pgbackrest"
+RUNTIME = "/run/postgresql"  # in memory, so it stays writable if the disk is full or read-only
 PROGRAM = "pgbackrest"
 
 PATIENCE_SECONDS = 5.0  # for a repository when another has the segment
@@ -276,9 +277,9 @@ class Archive:
             return subprocess.CompletedProcess(whole, FAILED, f"no response after {seconds} s")
 
     def get_or_stream(self, file: str, path: str) -> int:
-        """For a replica, which has the leader to go on with: one that doesn't answer costs five seconds once a minute."""
+        """Fetches a file for a replica, which can stream instead. A dead repository costs 5 seconds once a minute."""
         for number, host in self.hosts.items():
-            silent = f"{self.away}-get-{host}"
+            silent = os.path.join(RUNTIME, f"pgbackrest-away-{host}")
             if recent(silent):
                 continue
             code = self.ask(number, "archive-get", file, path, seconds=PATIENCE_SECONDS).returncode

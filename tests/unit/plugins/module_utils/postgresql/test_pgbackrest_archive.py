@@ -42,6 +42,7 @@ def there(tmp_path, monkeypatch):
         (tmp_path / name).write_text("exit 0")
     (tmp_path / "pgbackrest.conf").write_text(CONFIGURATION)
     monkeypatch.setattr(archive, "PROGRAM", str(program))
+    monkeypatch.setattr(archive, "RUNTIME", str(tmp_path))
     monkeypatch.setattr(archive, "PATIENCE_SECONDS", 0.3)
     said: list[str] = []
     member = archive.Archive("orders", str(tmp_path / "pgbackrest.conf"), str(tmp_path), said.append)
@@ -170,3 +171,11 @@ def test_a_member_that_has_much_waiting_waits_less_for_the_slower_repository(the
         (tmp_path / "pg_wal/archive_status" / name).touch()
     assert there.push(os.path.join(tmp_path, "pg_wal/A")) == 0
     assert not (tmp_path / "awaited").exists()
+
+
+def test_a_dead_repository_is_skipped_without_a_writable_spool(there, tmp_path, monkeypatch):
+    monkeypatch.setattr(archive, "PATIENCE_SECONDS", 60)
+    (tmp_path / "one").write_text("exit 103")
+    member = archive.Archive("orders", str(tmp_path / "pgbackrest.conf"), str(tmp_path / "unwritable"))
+    assert [member.get_or_stream(SEGMENT, "pg_wal/RECOVERYXLOG") for _ in range(2)] == [0, 0]
+    assert [line.split()[0] for line in asked(tmp_path)] == ["one", "two", "two"]
