@@ -40,7 +40,9 @@ EXAMPLES = r"""
 
 RETURN = r"""
 _value:
-  description: For each component, the keys C(hosts), C(up), C(healthy), C(leaders), C(problems), C(versions), C(details) and C(backup_age_seconds).
+  description:
+    - For each component, the keys C(hosts), C(up), C(healthy), C(leaders), C(problems), C(versions), C(details) and C(backup_age_seconds).
+    - A cluster that needs attention, such as RabbitMQ with mixed versions, also has C(warnings).
   type: dict
 """
 

@@ -46,7 +46,7 @@ def listed(name: str, hosts: Sequence[str]) -> str:
 
 
 def cluster(hosts: Sequence[str], up: Sequence[str], said: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
-    """One host that answers has been asked; its refusal is the answer."""
+    """A cluster's row, from the health check of one reachable member."""
     speaker = next((host for host in up if host in said), "")
     answer = said.get(speaker, {})
     info = answer.get("info", {})
@@ -59,6 +59,7 @@ def cluster(hosts: Sequence[str], up: Sequence[str], said: Mapping[str, Mapping[
         "problems": list(info.get("problems") or []) or [refusal][: bool(refusal)],
         "versions": versions(info),
         "details": {speaker: answer["detail"]} if answer.get("detail") else {},
+        **({"warnings": list(info["warnings_found"])} if info.get("warnings_found") else {}),
     }
 
 

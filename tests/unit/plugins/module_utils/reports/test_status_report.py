@@ -173,3 +173,9 @@ def test_a_host_without_the_firewall_is_named_if_others_have_it():
     row = report(hosts, groups({"a-1", "a-2"}, all=["a-1", "a-2"]))["firewall"]
     assert row["healthy"]
     assert row["problems"] == ["a-2 was not checked, because firewall_enabled is off for that host"]
+
+
+def test_a_clusters_warnings_are_reported_and_leave_it_healthy():
+    info = {"healthy": True, "warnings_found": ["the nodes run different versions"]}
+    row = report(heard({"rabbitmq": {"a": {"info": info}}}), groups({"a"}, rabbitmq=["a"]))["rabbitmq"]
+    assert (row["healthy"], row["problems"], row["warnings"]) == (True, [], info["warnings_found"])
