@@ -1,6 +1,7 @@
 ---
-# Reports the health, members, leaders and backup age of each component. Changes nothing, and does not fail when a host or service is down.
-#   -e status_report_file=FILE  also write the report as JSON on the controller
+# Reports the health, members, leaders and backup age of each component. Changes nothing, and by default does not fail when a host or service is down.
+#   -e status_report_file=FILE        also write the report as JSON on the controller
+#   -e status_fail_if_unhealthy=true  fail after the report if a component is unhealthy
 
 - name: Find the reachable hosts
   hosts: all
@@ -8,6 +9,18 @@
   any_errors_fatal: false
   ignore_unreachable: true
   tasks:
+    # --limit would skip the last play, so an unhealthy platform would pass.
+    - name: Validate status_fail_if_unhealthy
+      ansible.builtin.assert:
+        that: __status_enabled and ansible_limit is undefined
+        fail_msg: >-
+          status_fail_if_unhealthy is '{{ status_fail_if_unhealthy }}'.
+          {{ 'The check needs all hosts. Run it without --limit.' if __status_enabled else 'Set it to true or false.' }}
+        quiet: true
+      vars:
+        __status_enabled: "{{ status_fail_if_unhealthy | string | lower in ['true', 'yes', 'on', '1'] }}"
+      when: status_fail_if_unhealthy | default(false) | string | lower not in ['false', 'no', 'off', '0']
+      run_once: true # noqa: run-once[task] the same for all
     - name: Test the connection to the host
       ansible.builtin.ping:
       register: __status_ping
@@ -65,3 +78,9 @@
         mode: "0644"
       when: status_report_file is defined
       changed_when: false # a report, not the platform
+    - name: Fail if a component is unhealthy
+      ansible.builtin.fail:
+        msg: "These components are unhealthy: {{ __status_unhealthy | join(', ') }}. The report above lists their problems."
+      vars:
+        __status_unhealthy: "{{ __status_report | dict2items | rejectattr('value.healthy') | map(attribute='key') }}"
+      when: status_fail_if_unhealthy | default(false) | bool and __status_unhealthy | length > 0

@@ -193,3 +193,20 @@ def test_without_a_virtual_address_there_is_no_row_for_it(platform):
     rows = ask(platform, platform_vip="")
     assert "virtual_address" not in rows
     assert rows["load_balancers"]["healthy"]
+
+
+@pytest.mark.parametrize(
+    ("option", "error"),
+    [
+        ("-eunhealthy=none", ""),
+        ("-eunhealthy=a", "These components are unhealthy: flower."),
+        ("--limit=a", "Run it without --limit"),
+        ("-estatus_fail_if_unhealthy=ture", "Set it to true or false"),
+    ],
+)
+def test_the_exit_code_shows_the_health_on_request(tmp_path, option, error):
+    platform = Platform(tmp_path, "status", {"flower": ["a"]}, {"migration_state": MIGRATION})
+    platform.write("roles/flower/tasks/verify.yml", platform.verify({}))
+    done = platform.run(None, option, status_fail_if_unhealthy=True, status_report_file=str(tmp_path / "report"))
+    assert bool(done.returncode) == bool(error) and error in " ".join(done.stdout.split()), done.stdout + done.stderr
+    assert (tmp_path / "report").exists() == option.startswith("-eunhealthy")
