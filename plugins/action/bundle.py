@@ -143,25 +143,33 @@ class ActionModule(ActionBase):
                 **role["release_vars"].get(bundle_build.MAJORS[release], {}),
             }
             for want in role["wants"]:
-                for extra in self._items(want, scope):
-                    self._collect_want(host, name, want, {**scope, **extra}, packages, wanted)
+                self._collect_loop(host, name, want, {**scope, **want["vars"]}, packages, wanted)
         sets = wanted["packages"].setdefault(f"{release}-{architecture}", set())
         # One resolution per kind of host: what is never on one host together need not fit together.
         for recommends, names in packages.items():
             if names:
                 sets.add((frozenset(names), recommends))
 
-    def _items(self, want, scope):
-        if want["loop"] is None:
-            return [{}]
+    def _collect_loop(self, host, role, want, scope, packages, wanted):
+        """A loop that cannot be evaluated is an error only if its task runs and needs the items."""
+        scopes, failure = [scope], None
+        if want["loop"] is not None:
+            try:
+                items = Templar(self._loader, variables=scope).template(want["loop"])
+                scopes = [{**scope, want["loop_var"]: item} for item in items]
+            except AnsibleError as error:
+                failure = error
         try:
-            items = Templar(self._loader, variables=scope).template(want["loop"])
-        except AnsibleError:
-            return [{}]
-        return [{want["loop_var"]: item} for item in items]
+            for each in scopes:
+                self._collect_want(host, role, want, each, packages, wanted)
+        except (AnsibleError, bundle_build.BuildError):
+            if failure is None:
+                raise
+            raise bundle_build.BuildError(
+                f"The loop of {role} ({want['task'] or want['kind']}) on {host} cannot be evaluated: {failure}"
+            ) from failure
 
     def _collect_want(self, host, role, want, scope, packages, wanted):
-        scope = {**scope, **want["vars"]}
         templar = Templar(self._loader, variables=scope)
         for condition in want["when"]:
             try:

@@ -63,3 +63,19 @@ def test_the_builds_are_part_of_it_and_a_listing_reads_no_checksum(tmp_path):
     builds = {catalog.file_name(build) for build in ("agent-image", "runtime-debian-13")}
     assert set(found["artifacts"]) == {*builds, "fabio-1.7.3-linux_amd64"}
     assert not (tmp_path / "state").exists()
+
+
+def test_a_loop_reports_its_own_error_unless_its_task_is_skipped(tmp_path):
+    playbook = tmp_path / "play.yml"
+    playbook.write_text("""
+    - hosts: gateways
+      tasks:
+        - sutazai.platform.packages: {name: "{{ item }}"}
+          loop: "{{ names }}"
+          vars: {names: "{{ tools }}"}
+          when: enabled
+    """)
+    with pytest.raises(BuildError, match=r"loop.*'tools' is undefined"):
+        collect(playbook, enabled=True)
+    assert not any(collect(playbook, enabled=False)["packages"].values())
+    assert [names for names, _ in collect(playbook, enabled=True, tools=["jq"])["packages"]["trixie-amd64"]] == [{"jq"}]
