@@ -106,7 +106,7 @@ class Apt:
         out: str
         rc, out, err = self.module.run_command(command, environ_update=environment)
         if rc != 0:
-            self.module.fail_json(msg=f"{purpose}: `{' '.join(command)}` failed: {(err or out).strip()[-800:]}")
+            self.module.fail_json(msg=f"{purpose}: `{' '.join(command)}` failed: {dpkg_work.last_output(out, err)}")
         return out
 
     def upgrade(self, *more: str) -> str:

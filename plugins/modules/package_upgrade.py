@@ -95,7 +95,7 @@ class Apt:
         """What isn't on the host yet."""
         rc, out, err = self.install("--print-uris")
         if rc != 0:
-            self.module.fail_json(msg=f"apt can't install {', '.join(self.name)}: {(err or out).strip()[-800:]}")
+            self.module.fail_json(msg=f"apt can't install {', '.join(self.name)}: {dpkg_work.last_output(out, err)}")
         return apt_upgrade.remote(out)
 
     def download(self) -> list[str]:
@@ -107,7 +107,7 @@ class Apt:
                 self.module.fail_json(
                     msg=(
                         f"{', '.join(left)} can't be downloaded. No service was stopped and no package was changed: "
-                        f"{(err or out).strip()[-800:]} Check that this host can reach its apt sources "
+                        f"{dpkg_work.last_output(out, err)} Check that this host can reach its apt sources "
                         "(platform_package_proxy, platform_artifact_bundle)."
                     )
                 )
@@ -181,7 +181,7 @@ def replace(module: AnsibleModule, apt: Apt, result: dict) -> None:
     untouched = dpkg.missing(module.params["name"], dpkg_work.status()) == module.params["name"]
     back = result["stopped"] and untouched and module.run_command(["systemctl", "start", unit])[0] == 0
     module.fail_json(
-        msg=f"apt couldn't install {', '.join(module.params['name'])}: {(err or out).strip()[-800:]} "
+        msg=f"apt couldn't install {', '.join(module.params['name'])}: {dpkg_work.last_output(out, err)} "
         + (
             f"{unit} was started again with the previous version."
             if back

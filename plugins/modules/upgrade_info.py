@@ -154,7 +154,7 @@ PROPERTIES = ("ActiveState", "UnitFileState", "MainPID", "ExecMainStartTimestamp
 def run(module: AnsibleModule, command: list[str], purpose: str) -> str:
     rc, out, err = ask(module, command, environ_update=dpkg_work.ENVIRONMENT)
     if rc != 0:
-        module.fail_json(msg=f"{purpose}: `{' '.join(command)}` failed: {(err or out).strip()[-800:]}")
+        module.fail_json(msg=f"{purpose}: `{' '.join(command)}` failed: {dpkg_work.last_output(out, err)}")
     return out
 
 

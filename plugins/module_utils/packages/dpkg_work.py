@@ -21,6 +21,11 @@ def require_debian(module) -> None:
         )
 
 
+def last_output(out: str, err: str) -> str:
+    """The end of both streams. apt often prints the cause to stdout, and only a summary to stderr."""
+    return "\n".join(text[-800:] for text in (out.strip(), err.strip()) if text)
+
+
 def status() -> str:
     with open(f"{DPKG}/status", encoding="utf-8", errors="replace") as file:
         return file.read()
@@ -43,7 +48,7 @@ def finish_interrupted_work(module, lock_timeout_seconds: int) -> bool:
             module.fail_json(
                 msg=(
                     f"A package installation on this host was interrupted, and `{' '.join(command)}` failed to "
-                    f"complete it: {(err or out).strip()[-600:]}"
+                    f"complete it: {last_output(out, err)}"
                 )
             )
         time.sleep(POLL_SECONDS)
@@ -77,7 +82,7 @@ def update_index(module) -> None:
         if "lock" not in err or time.monotonic() > deadline:
             module.fail_json(
                 msg=(
-                    f"apt-get update failed: {(err or out).strip()[-800:]} Check the apt sources in /etc/apt and "
+                    f"apt-get update failed: {last_output(out, err)} Check the apt sources in /etc/apt and "
                     "platform_package_proxy."
                 )
             )

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from unittest.mock import Mock
+
 import pytest
-from ansible_collections.sutazai.platform.plugins.module_utils.packages import dpkg
+from ansible_collections.sutazai.platform.plugins.module_utils.packages import dpkg, dpkg_work
+from ansible_collections.sutazai.platform.plugins.modules import upgrade_info
 
 STATUS = """Package: redis-server
 Status: install ok installed
@@ -79,3 +82,13 @@ def test_a_new_index_helps_only_where_a_package_is_not_to_be_had():
     assert dpkg.index_is_old("E: Failed to fetch http://deb.debian.org/x.deb  404  Not Found")
     assert dpkg.index_is_old("E: Unable to locate package redis-server")
     assert not dpkg.index_is_old("E: Sub-process /usr/bin/dpkg returned an error code (1)")
+
+
+@pytest.mark.parametrize("call", [dpkg_work.update_index, lambda module: upgrade_info.run(module, ["apt-get"], "Plan")])
+def test_an_apt_error_has_the_end_of_both_streams(call):
+    module = Mock(params={"lock_timeout_seconds": 0}, fail_json=Mock(side_effect=SystemExit))
+    module.run_command.return_value = (100, "Get\n" * 999 + "the cause\n", "W: old\n" * 999 + "E: the summary\n")
+    with pytest.raises(SystemExit):
+        call(module)
+    message = module.fail_json.call_args.kwargs["msg"]
+    assert "the cause" in message and "E: the summary" in message and len(message) < 2000
