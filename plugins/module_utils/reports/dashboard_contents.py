@@ -256,7 +256,9 @@ POSTGRESQL = Dashboard(
             "",
             [
                 Panel("Role (1 = leader, 0 = replica)", {"{{name}}": "patroni_primary"}),
-                Panel("Synchronous replica (1 = yes)", {"{{name}}": "patroni_sync_standby"}),
+                Panel(
+                    "Synchronous replica (1 = yes)", {"{{name}}": "patroni_quorum_standby == 1 or patroni_sync_standby"}
+                ),
                 Panel(
                     "WAL write rate",
                     {"{{scope}}": "max by (scope) (rate(patroni_xlog_location[150s])) / 1048576"},

@@ -219,3 +219,15 @@ tests:
             exp_annotations:
               summary: "The trace export queue on m-1 is 60% full, because a Jaeger instance is down or slow."
               runbook: docs/alerts.md#tracespileup
+  - name: a quorum standby is synchronous until it leaves the quorum at 130 s
+    interval: 10s
+    input_series:
+      - {series: 'patroni_sync_standby{scope="p",name="b"}', values: 0x30}
+      - {series: 'patroni_quorum_standby{scope="p",name="b"}', values: 1x12 0x18}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: PostgreSQLHasNoSynchronousReplica}
+      - eval_time: 4m
+        alertname: PostgreSQLHasNoSynchronousReplica
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: p}
+            exp_annotations: {summary: "PostgreSQL has no synchronous replica.", runbook: docs/alerts.md#postgresqlhasnosynchronousreplica}

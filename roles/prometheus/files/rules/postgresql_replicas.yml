@@ -2,7 +2,7 @@ groups:
   - name: postgresql_replicas
     rules:
       - alert: PostgreSQLHasNoSynchronousReplica
-        expr: max by (scope) (patroni_sync_standby) == 0
+        expr: max by (scope) (patroni_quorum_standby == 1 or patroni_sync_standby) == 0
         for: 1m
         labels: {severity: warning}
         annotations:
