@@ -91,6 +91,7 @@ user_present:
 
 import os
 import pwd
+from http.client import HTTPException
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.common.text.converters import to_text
@@ -101,16 +102,14 @@ from ansible_collections.sutazai.platform.plugins.module_utils.postgresql.patron
 
 
 def initialize_key(url: str, scope: str, configuration: str, timeout: int) -> str:
-    """The cluster's identifier as Consul knows it; empty when there is none or nobody tells."""
+    """The cluster's identifier in Consul, or an empty string if it can't be read."""
     token = patroni_host.consul_token(host.text(configuration))
     headers = {"X-Consul-Token": token} if token else {}
     try:
         return to_text(
-            open_url(
-                f"{url}/v1/kv/service/{scope}/initialize?raw", headers=headers, timeout=timeout, use_proxy=False
-            ).read()
+            open_url(f"{url}/v1/kv/service/{scope}/initialize?raw", headers=headers, timeout=timeout).read()
         ).strip()
-    except Exception:  # pylint: disable=broad-except
+    except (OSError, HTTPException):
         return ""  # no agent, no key or no right to read it: then the running members are asked alone
 
 

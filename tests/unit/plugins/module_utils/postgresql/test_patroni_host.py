@@ -1,10 +1,14 @@
 """What a host holds before Patroni is set up on it."""
 
+import functools
 import os
 import struct
+import threading
+from http.server import HTTPServer, SimpleHTTPRequestHandler
 
 import pytest
 from ansible_collections.sutazai.platform.plugins.module_utils.postgresql import patroni_host
+from ansible_collections.sutazai.platform.plugins.modules.patroni_host_info import initialize_key
 
 PATH = "/var/lib/postgresql/17/postgresql"
 
@@ -112,3 +116,14 @@ def test_the_top_of_a_disk_is_no_place_for_data(tmp_path):
     assert f"{tmp_path} is a mount point" in found()[0]
     make(tmp_path, {"PG_VERSION": "17\n"})
     assert found() == []
+
+
+def test_the_clusters_identifier_is_read_from_consul(tmp_path):
+    (tmp_path / "v1/kv/service/main").mkdir(parents=True)
+    (tmp_path / "v1/kv/service/main/initialize").write_text("11")
+    with HTTPServer(("127.0.0.1", 0), functools.partial(SimpleHTTPRequestHandler, directory=tmp_path)) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        url = f"http://127.0.0.1:{server.server_port}"
+        found = [initialize_key(url, scope, str(tmp_path / "config.yml"), 30) for scope in ("main", "other")]
+        server.shutdown()
+    assert found == ["11", ""]
