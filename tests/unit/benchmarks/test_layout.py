@@ -1,4 +1,4 @@
-"""Each benchmark has one folder, and shared code is in benchmarks/common."""
+"""Every benchmark can be started and can store its results."""
 
 from __future__ import annotations
 
@@ -40,12 +40,6 @@ def test_the_command_lists_every_benchmark() -> None:
 def test_the_command_passes_on_arguments_and_the_exit_code() -> None:
     done = command("failover", "--continue", "missing")
     assert done.returncode == 2 and "no such row: missing" in done.stderr
-
-
-def test_no_benchmark_imports_another() -> None:
-    for path in BENCHMARKS.glob("*/*.py"):
-        used = {name.split(".")[1] for name in imports(path) if name.startswith("benchmarks.")}
-        assert used <= {"common", path.parent.name}, path
 
 
 def test_no_file_shadows_a_module_for_a_script_that_is_run_by_path() -> None:

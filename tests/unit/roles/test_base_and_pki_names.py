@@ -8,15 +8,14 @@ import pytest
 
 from tests.unit.roles.rendering import Role
 from tests.unit.roles.role_checks import errors
+from tests.unit.roles.role_tasks import written
 
 
 def hosts_file(before: str, *hosts: str) -> str:
     addresses = {host: {"platform_address": f"10.20.0.{number}"} for number, host in enumerate(hosts, 21)}
     inventory = {"groups": {"all": list(hosts)}, "hostvars": addresses, "platform_domain": "platform.internal"}
     role = Role("base", inventory, ansible_facts={}, __base_hosts_file={"content": b64encode(before.encode()).decode()})
-    task = role.loader.load_from_file(str(role.directory / "tasks/configure.yml"), trusted_as_template=True)[1]
-    role.templar.available_variables = role.variables | task["vars"]
-    return role.templar.template(task["sutazai.platform.files"]["files"][0]["content"])
+    return written(role, "/etc/hosts")["content"]
 
 
 def test_only_the_marked_lines_are_replaced():

@@ -6,7 +6,8 @@ import json
 import subprocess
 from pathlib import Path
 
-from tests.unit.roles.rendering import ROLES, Role
+from tests.unit.roles.rendering import Role
+from tests.unit.roles.role_tasks import tasks_with
 
 SERVERS = ["consul-1", "consul-2", "consul-3"]
 INVENTORY = {
@@ -27,15 +28,14 @@ def test_a_server_may_have_been_off_for_longer_than_a_week():
 
 
 def test_a_retired_server_can_be_one_again(tmp_path: Path):
-    """With the peers of then it would call for an election; by the other file Consul knows how long it was away, and refuses to start."""
+    """With its old state, the server would start an election with former peers, or fail to start after a long downtime."""
     for name in ("raft", "serf", "server_metadata.json"):
         (tmp_path / name).mkdir()
-    tasks = Role("consul", INVENTORY).loader.load_from_file(
-        str(ROLES / "consul/tasks/retire.yml"), trusted_as_template=True
-    )
-    for item in tasks[-1]["loop"]:
+    commands = tasks_with(Role("consul", INVENTORY), "ansible.builtin.command", "retire.yml")
+    (task,) = [task for task in commands if "server_metadata.json" in str(task)]
+    for item in task["loop"]:
         role = Role("consul", INVENTORY, __consul_data=str(tmp_path), item=item)
-        subprocess.run(role.templar.template(tasks[-1]["ansible.builtin.command"]["argv"]), check=True)
+        subprocess.run(role.templar.template(task["ansible.builtin.command"]["argv"]), check=True)
     found = sorted(path.name.partition(".left-")[::2] for path in tmp_path.iterdir())
     assert [(name, bool(moment)) for name, moment in found] == [
         ("raft", True),

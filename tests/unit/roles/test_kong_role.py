@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.unit.roles.role_tasks import tasks_with
 from tests.unit.roles.test_gateway_roles import Role
 
 LEFT = {".", ".ca_combined", "dbless.lmdb", "logs", "logs/error.log", "link"}
@@ -16,7 +17,7 @@ LEFT = {".", ".ca_combined", "dbless.lmdb", "logs", "logs/error.log", "link"}
 
 @pytest.mark.parametrize(("user", "given"), [(os.getuid() + 1, LEFT), (os.getuid(), set())])
 def test_the_service_gets_what_a_command_of_roots_left_in_its_directory(tmp_path: Path, user: int, given: set[str]):
-    """Kong stops at the first file there that it can't open. The test's own files stand for root's, and nobody's owner is changed."""
+    """Kong exits if it cannot open a file there. The test's files stand for root's, and chown is a stub."""
     prefix, log, programs = tmp_path / "prefix", tmp_path / "log", tmp_path / "bin"
     for directory in (prefix / "logs", programs):
         directory.mkdir(parents=True)
@@ -26,8 +27,8 @@ def test_the_service_gets_what_a_command_of_roots_left_in_its_directory(tmp_path
     (programs / "chown").write_text(f'#!/bin/sh\nprintf "%s\\n" "$@" >{log}\n')
     (programs / "chown").chmod(0o755)
     role = Role("kong", __kong_prefix=str(prefix), __kong_user=str(user))
-    tasks = role.loader.load_from_file(str(role.directory / "tasks/configure.yml"), trusted_as_template=True)
-    command = role.templar.template(tasks[-1]["ansible.builtin.command"]["argv"])
+    (task,) = [task for task in tasks_with(role, "ansible.builtin.command") if "chown" in str(task)]
+    command = role.templar.template(task["ansible.builtin.command"]["argv"])
     environment = {**os.environ, "PATH": f"{programs}:{os.environ['PATH']}"}
     done = subprocess.run(command, env=environment, capture_output=True, text=True, check=True)
     names = {str(prefix / name) for name in given}

@@ -2,22 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 import pytest
-from ansible_collections.sutazai.platform.plugins.module_utils.bundle.contents import flatten
 
 from tests.unit.roles.rendering import Role
+from tests.unit.roles.role_checks import errors
+from tests.unit.roles.role_tasks import packages, written
 
 FACTS = {"ansible_facts": {"virtualization_role": "guest", "virtualization_type": "kvm"}}
-
-
-def last_task(role: Role, file: str) -> Any:
-    return role.loader.load_from_file(str(role.directory / "tasks" / file), trusted_as_template=True)[-1]
-
-
-def packages(role: Role) -> Any:
-    return role.templar.template(last_task(role, "install.yml")["sutazai.platform.packages"]["name"])
 
 
 @pytest.mark.parametrize(
@@ -41,12 +32,8 @@ def test_a_running_time_service_is_kept(setting: dict[str, str], timesyncd: str,
     ],
 )
 def test_time_servers_are_validated(service: str, servers: object, error: str) -> None:
-    task = last_task(Role("base", {}), "preflight.yml")
-    role = Role(
-        "base", FACTS | task["vars"], base_time_service=service, base_time_servers=servers, inventory_hostname="a"
-    )
-    assert role.templar.evaluate_conditional(task["ansible.builtin.assert"]["that"]) == (not error)
-    assert error in role.templar.template(task["ansible.builtin.assert"]["fail_msg"])
+    role = Role("base", FACTS, base_time_service=service, base_time_servers=servers, inventory_hostname="a")
+    assert [error in message for message in errors(role)] == ([True] if error else [])
 
 
 @pytest.mark.parametrize("found", [[], ["/sys/kernel/security/apparmor"]])
@@ -61,24 +48,22 @@ def test_base_leaves_memory_overcommit_to_redis() -> None:
 
 def test_the_sysctl_file_has_only_the_configured_values() -> None:
     role = Role("base", {}, base_sysctl={"a": True, "b": None, "c": "1 2"})
-    (file,) = role.templar.template(last_task(role, "configure.yml")["sutazai.platform.files"]["files"])
+    file = written(role, "/etc/sysctl.d/90-sutazai.conf")
     assert file["content"].splitlines()[1:] == ["a=1", "c=1 2"]
-
-
-@pytest.mark.parametrize(
-    ("name", "file", "path"),
-    [
-        ("rabbitmq", "configure.yml", ".erlang.cookie"),
-        ("redis", "configure.yml", "/etc/sysctl.d/"),
-        ("application_redis", "install.yml", "/etc/sysctl.d/"),
-    ],
-)
-def test_files_that_a_boot_needs_are_written_durably(name: str, file: str, path: str) -> None:
-    role = Role(name, {})
-    tasks = flatten(role.loader.load_from_file(str(role.directory / "tasks" / file)))
-    assert "sutazai.platform.files" in next(task for task in tasks if path in str(task) and "block" not in task)
 
 
 def test_an_offline_bundle_has_the_packages_that_depend_on_the_host() -> None:
     assert "apparmor" in packages(Role("docker", {}, __docker_packages=[]))
     assert "chrony" in packages(Role("base", FACTS))
+
+
+@pytest.mark.parametrize(
+    ("name", "path", "content"),
+    [
+        ("rabbitmq", "/var/lib/rabbitmq/.erlang.cookie", "cookie"),
+        ("redis", "/etc/sysctl.d/60-redis.conf", "vm.overcommit_memory=1"),
+        ("application_redis", "/etc/sysctl.d/60-application-redis.conf", "vm.overcommit_memory=1"),
+    ],
+)
+def test_files_that_a_boot_needs_are_written_durably(name: str, path: str, content: str) -> None:
+    assert content in written(Role(name, FACTS, rabbitmq_erlang_cookie="cookie"), path)["content"].replace(" ", "")

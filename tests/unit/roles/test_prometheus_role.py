@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.unit.roles.rendering import Role
+from tests.unit.roles.role_tasks import tasks_with
 
 
 def test_hosts_are_asked_for_all_that_their_exporter_has_but_units_only_in_a_job_of_their_own():
@@ -23,8 +24,9 @@ def test_hosts_are_asked_for_all_that_their_exporter_has_but_units_only_in_a_job
 )
 def test_the_redirect_never_replaces_an_installed_react_ui(installed, redirects):
     role = Role("prometheus", {})
-    tasks = role.loader.load_from_file(str(role.directory / "tasks/configure.yml"), trusted_as_template=True)
-    detect, redirect = tasks[-2:]
+    tasks = tasks_with(role, "sutazai.platform.files")
+    (detect,) = [task for task in tasks if "asset-manifest.json" in str(task)]
+    (redirect,) = [task for task in tasks if "classic_redirect.html" in str(task)]
     paths = role.templar.template(detect["sutazai.platform.files"]["look_for"])
     found = [path for path in paths if path.removeprefix("/usr/share/prometheus/web/") in installed]
     role = Role("prometheus", {detect["register"]: {"found_paths": found}})

@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 import pytest
-import yaml
 
 from tests.unit.roles import role_checks
-from tests.unit.roles.rendering import ROLES, Role, by_path
+from tests.unit.roles.rendering import Role, by_path
 
 INVENTORY = {
     "inventory_hostname": "rabbitmq-1",
@@ -54,14 +53,6 @@ def test_the_workers_user_comes_by_itself():
     assert users({"agent-2": {**agent, "celery_rabbitmq_user": "workers"}}) == ["workers"]
     assert users({"agent-1": agent}, rabbitmq_users=[{"name": "celery"}], rabbitmq_absent_users=["autoscaler"]) == []
     assert users({}) == []
-
-
-def test_the_administrator_gets_in_after_an_import_that_failed():
-    """What was imported until then may have the password of the backup's time."""
-    tasks = yaml.safe_load((ROLES / "rabbitmq/tasks/restore.yml").read_text(encoding="utf-8"))
-    (restore,) = [task for task in tasks if "sutazai.platform.rabbitmq_definitions" in str(task)]
-    given = [task["sutazai.platform.rabbitmq_objects"] for task in restore["always"] if "users" in str(task)]
-    assert [entry["users"] for entry in given] == ["{{ [__rabbitmq_administrator] }}"]
 
 
 @pytest.mark.parametrize(

@@ -12,6 +12,7 @@ import pytest
 
 from tests.odd_passwords import ODD
 from tests.unit.roles.rendering import Role
+from tests.unit.roles.role_tasks import tasks_with
 
 INVENTORY = {
     "inventory_hostname": "redis-1",
@@ -90,10 +91,9 @@ def test_a_rotation_keeps_the_password_that_the_sentinels_use(new, previous, all
         redis_previous_sentinel_password=previous,
         __redis_sentinel_login={"content": base64.b64encode(written.encode()).decode()},
     )
-    tasks = role.loader.load_from_file(
-        str(role.directory / "tasks/sentinel/rotate_check.yml"), trusted_as_template=True
-    )
-    assert role.templar.evaluate_conditional(tasks[-1]["ansible.builtin.assert"]["that"]) == allowed
+    checks = tasks_with(role, "ansible.builtin.assert", "sentinel/rotate_check.yml")
+    (check,) = [task["ansible.builtin.assert"] for task in checks if "redis_previous_sentinel_password" in str(task)]
+    assert role.templar.evaluate_conditional(check["that"]) == allowed
 
 
 @pytest.mark.parametrize("template", ["users.acl.j2", "sentinel-users.acl.j2"])
