@@ -4,6 +4,9 @@ import pytest
 from ansible_collections.sutazai.platform.plugins.plugin_utils.compiled_templates import compile_once
 from jinja2 import Environment
 
+#: Read during collection, before conftest.py installs its cache.
+UNCACHED = Environment.compile
+
 
 def compiled(source, **settings):
     return Environment(autoescape=False, **settings).from_string(source)  # noqa: S701 as Ansible's own
@@ -14,7 +17,7 @@ def parsed(tmp_path, monkeypatch):
     """What was parsed, from now on, by any environment."""
     sources = []
     parse = Environment._parse
-    monkeypatch.setattr(Environment, "compile", Environment.compile)  # put back after the test
+    monkeypatch.setattr(Environment, "compile", UNCACHED)
     monkeypatch.setattr(
         Environment, "_parse", lambda self, source, *more: sources.append(source) or parse(self, source, *more)
     )

@@ -3,17 +3,16 @@
 from __future__ import annotations
 
 import json
-import os
-import pathlib
 import stat
-import subprocess
 import sys
 import types
 
 import pytest
-from ansible_collections.sutazai.platform.plugins.callback.failure_bundle import CallbackModule
+import yaml
+from ansible_collections.sutazai.platform.plugins.callback.failure_bundle import DOCUMENTATION, CallbackModule
 
-ROOT = pathlib.Path(__file__).parents[4]
+from tests.integration.modules import run_ansible
+
 SECRET = "Tr0ub4dor-and-3-horses"
 PEPPER = "with-an-unusual-name"
 FAILS = f"""
@@ -47,24 +46,13 @@ HARMLESS = """
 def run(tmp_path, text, **environment):
     playbook = tmp_path / "play.yml"
     playbook.write_text(text)
-    return subprocess.run(
-        [sys.executable, "-m", "ansible", "playbook", "-i", "localhost,", str(playbook)],
-        cwd=ROOT,
-        env={
-            **os.environ,
-            "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".ansible" / "collections"),
-            "ANSIBLE_CALLBACKS_ENABLED": "sutazai.platform.failure_bundle",
-            "ANSIBLE_LOCAL_TEMP": str(tmp_path / "ansible"),
-            "ANSIBLE_CACHE_PLUGIN": "memory",
-            "ANSIBLE_NOCOLOR": "1",
-            "PLATFORM_FAILURE_DIR": str(tmp_path / "failures"),
-            **environment,
-        },
-        capture_output=True,
-        text=True,
-        check=False,
-        timeout=900,
-    )
+    settings = {
+        "ANSIBLE_CALLBACKS_ENABLED": "sutazai.platform.failure_bundle",
+        "PLATFORM_FAILURE_BUNDLE": "1",
+        "PLATFORM_FAILURE_DIR": str(tmp_path / "failures"),
+    }
+    python = f"--extra-vars=ansible_python_interpreter={sys.executable}"
+    return run_ansible("ansible-playbook", "-i", "localhost,", python, str(playbook), **settings | environment)
 
 
 def test_a_failure_is_explained_without_its_secrets(tmp_path):
@@ -86,6 +74,10 @@ def test_a_failure_is_explained_without_its_secrets(tmp_path):
     assert "removed from ansible-core" not in answer.stderr
     assert "WHY IT FAILED" in answer.stdout and bundle.name in answer.stdout
     assert SECRET not in answer.stdout.split("WHY IT FAILED")[1]
+
+
+def test_bundles_are_enabled_by_default() -> None:
+    assert yaml.safe_load(DOCUMENTATION)["options"]["enabled"]["default"] is True
 
 
 def test_rescued_and_ignored_failures_are_none(tmp_path):

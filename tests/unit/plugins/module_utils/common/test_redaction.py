@@ -220,6 +220,6 @@ def test_no_fact_of_a_playbook_is_called_like_a_secret():
     """The names of components, say, would be taken out of the command that a failed run says to repeat."""
     root = Path(__file__).parents[5] / "playbooks"
     plays = [path for path in root.rglob("*.yml") if path.parent.name != "vars"]
-    found = {fact for path in plays for fact in facts_of(yaml.safe_load(path.read_text()))}
+    found = {fact for path in plays for fact in facts_of(yaml.load(path.read_text(), yaml.CSafeLoader))}
     assert found
     assert not {fact for fact in found if is_secret_name(fact)}
