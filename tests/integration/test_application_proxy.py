@@ -36,6 +36,7 @@ class Echo(BaseHTTPRequestHandler):
     """Stands in for Ollama's guard and for Qdrant."""
 
     def do_GET(self) -> None:
+        self.server.handshakes.add((self.path, self.connection.version(), self.connection.session_reused))
         body = json.dumps({"path": self.path, "key": self.headers["api-key"]}).encode()
         self.send_response(200)
         self.send_header("Content-Length", str(len(body)))
@@ -47,6 +48,12 @@ class Echo(BaseHTTPRequestHandler):
         self.send_response(200 if (self.path, model) == ("/api/show", "installed") else 404)
         self.send_header("Content-Length", "0")
         self.end_headers()
+
+    def finish(self) -> None:
+        super().finish()
+        self.connection.setblocking(False)
+        with suppress(OSError):
+            self.connection.unwrap()  # OpenSSL discards a session that closes without this
 
     def log_message(self, *_arguments: object) -> None:
         pass
@@ -186,6 +193,7 @@ def proxy(tmp_path_factory) -> Iterator[Proxy]:
     echo = ThreadingHTTPServer(("127.0.0.1", proxy.ports["echo"]), Echo)
     echo.socket = proxy.tls.wrap_socket(echo.socket, server_side=True)
     echo.handle_error = lambda *_: None  # health checks reset their connections
+    proxy.handshakes = echo.handshakes = set()
     threading.Thread(target=echo.serve_forever, daemon=True).start()
     proxy.broker = Broker(proxy)
     try:
@@ -288,6 +296,12 @@ def test_ollama_adds_no_model(proxy, path, status):
     with pytest.raises(urllib.error.HTTPError, match=status) as rejected:
         proxy.get("ollama", path, body=b'{"model": "other"}')
     assert "ollama_models" in json.load(rejected.value)["error"]
+
+
+def test_health_checks_resume_their_sessions_and_requests_use_the_newest_tls(proxy):
+    proxy.get("ollama", "/api/tags")
+    assert {version for path, version, _resumed in proxy.handshakes.copy() if path == "/api/tags"} == {"TLSv1.3"}
+    eventually(lambda: ("/api/version", "TLSv1.2", True) in proxy.handshakes, 60)
 
 
 def test_qdrant_gets_the_api_key(proxy):

@@ -435,7 +435,9 @@ def test_a_gateway_that_is_not_ready_is_left_out(edge):
     status.status, status.lingers_seconds = 503, 3.5
     try:
         # By what it answered (L7RSP), not because the check's time was up (L7TOUT).
-        balancer.until(lambda: re.search("^gateways,gateway-2,.*,DOWN,.*,L7RSP,", balancer.status("/stats;csv"), re.M))
+        balancer.until(
+            lambda: re.search("^check-gateways,gateway-2,.*,DOWN,.*,L7RSP,", balancer.status("/stats;csv"), re.M)
+        )
         assert balancer.states()["gateway-1"] == "UP"
     finally:
         status.status, status.lingers_seconds = 200, 0.0

@@ -12,7 +12,8 @@ local checked = {}
 
 local function is_available(txn, backend)
     if not checked[backend] then
-        for _, server in pairs(core.backends[backend].servers) do
+        local checking = core.backends["check-" .. backend] or core.backends[backend]
+        for _, server in pairs(checking.servers) do
             if (server:get_stats().check_status or ""):find("INI") then
                 return false
             end
