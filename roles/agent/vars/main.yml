@@ -203,9 +203,11 @@ __agent_queue_secrets:
 __agent_configs:
   - {name: ca, path: "{{ agent_tls_ca_file }}", target: /etc/sutazai/pki/ca.crt}
 
+# Importing the module socket would take almost as long as the rest of the check.
 __agent_health_probe: >-
-  import os, socket, sys;
-  ask = lambda path: (s := socket.create_connection(('127.0.0.1', 8080), 4)).sendall(b'GET %s HTTP/1.0\r\n\r\n' % path) or s.recv(64);
+  import _socket, os, sys;
+  ask = lambda path: (s := _socket.socket()).settimeout(4) or s.connect(('127.0.0.1', 8080))
+  or s.sendall(b'GET %s HTTP/1.0\r\n\r\n' % path) or s.recv(64);
   b' 200 ' in ask(b'/health') or sys.exit(1)
 # An old image ignores the identity mode, and must never get requests. Each container is asked until it passes once, because each request is audited.
 __agent_identity_probe: >-
@@ -215,7 +217,7 @@ __agent_identity_probe: >-
 __agent_old_image_hint: >-
   If the new containers are unhealthy, agent_image may be too old to check identities (agent_identity_mode is {{ agent_identity_mode }}). Use a current
   image, or set agent_identity_mode to none to run the old image without that protection (docs/run/workers.md#roll-back-an-agent-release).
-# The first answer counts as running, so the interval is also how soon a new agent is used. Python's own client takes longer to load than to ask.
+# Consul's check takes an agent out of the routing. This check admits a new agent, and has Swarm replace one that hangs for a minute.
 __agent_healthcheck:
   test:
     - CMD
@@ -223,9 +225,10 @@ __agent_healthcheck:
     - -IS
     - -c
     - "{{ __agent_health_probe }}{{ '' if agent_identity_mode == 'none' else '; ' ~ __agent_identity_probe }}"
-  interval_seconds: 5
+  interval_seconds: 15
   timeout_seconds: 5
-  retries: 6
+  retries: 3
+  start_interval_seconds: 3
   start_period_seconds: 30
 
 # The login goes to nodes that haven't got the image: new ones, and those that were away when the others got it.

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import hashlib
-import socket
+import sys
 from types import SimpleNamespace
 
 import pytest
@@ -91,10 +91,12 @@ def test_agents_are_told_which_prefixes_are_stripped(tags, prefixes):
 def test_an_agent_that_ignores_the_mode_is_never_healthy(monkeypatch, tmp_path, mode, health, unsigned, passes, probes):
     paths, statuses = [], {b"/health": health, b"/v1/models": unsigned}
     connection = SimpleNamespace(
+        settimeout=lambda _seconds: None,
+        connect=lambda _address: None,
         sendall=lambda request: paths.append(request.split()[1]),
         recv=lambda _size: b"HTTP/1.1 %d Status" % statuses[paths[-1]],
     )
-    monkeypatch.setattr(socket, "create_connection", lambda *_: connection)
+    monkeypatch.setitem(sys.modules, "_socket", SimpleNamespace(socket=lambda: connection))
     code = agent([], [], agent_identity_mode=mode).value("__agent_healthcheck")["test"][-1]
 
     def healthy() -> bool:
