@@ -102,6 +102,22 @@ def described_file(host: Host, name: str) -> str:
     return name
 
 
+def test_the_timer_contacts_the_bucket_only_for_a_new_backup_or_after_15_minutes(bucket: Bucket) -> None:
+    host = Host(bucket, "redis", "timer")
+    host.create_repository()
+    assert host.run("--if-needed", "upload")["backup"] == ""
+    backup = described_file(host, "redis-20261124T220000Z.rdb")
+    assert host.run("--if-needed", "upload")["backup"] == backup
+
+    host.settings["secret_key"], before = "", host.metrics()
+    assert host.run("--if-needed", "upload") == {"changed": False}
+    assert host.metrics() == before
+    assert "access key" in host.run("upload", fails=True)["problem"]
+    record = Path(host.settings["state_directory"], "redis.upload.json")
+    record.write_text(json.dumps({**json.loads(record.read_text()), "time": time.time() - 900}))
+    assert "access key" in host.run("--if-needed", "upload", fails=True)["problem"]
+
+
 def test_uploads_continue_after_a_prune_was_killed(bucket: Bucket) -> None:
     host = Host(bucket, "redis", "locked")
     host.create_repository()

@@ -18,6 +18,7 @@ def parser() -> argparse.ArgumentParser:
     made = argparse.ArgumentParser(prog="sutazai-offsite", description=__doc__)
     made.add_argument("--settings", required=True, help="JSON file with the settings, or - for standard input")
     made.add_argument("--take-over", default="", help="stores whose existing repository this host may write to")
+    made.add_argument("--if-needed", action="store_true", help="upload: skip unchanged stores that were just checked")
     made.add_argument("--until", default="", help="fetch: ignore backups after this time, such as 20261124T220000Z")
     made.add_argument("--skip", default="", help="fetch: repositories to ignore, such as redis/node-1")
     made.add_argument("--stage", action="store_true", help="fetch: keep the pgBackRest repository until `activate`")
@@ -31,7 +32,7 @@ def on_store(store: Store, arguments: argparse.Namespace) -> dict[str, Any]:
     if arguments.command == "claim":
         return {"claim": store.claim()}
     if arguments.command == "upload":
-        return store.upload()
+        return {"changed": False} if arguments.if_needed and store.is_current() else store.upload()
     if arguments.command == "drill":
         return drill(store)
     if arguments.command == "activate":

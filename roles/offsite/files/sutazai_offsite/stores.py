@@ -20,6 +20,8 @@ from .restic import QUERY_SECONDS, Problem, Repository, Settings, Snapshot, owns
 
 STAMP = "%Y%m%dT%H%M%SZ"
 EXPIRE_EVERY_SECONDS = 86400
+#: The alert OffsiteUploadsStopped allows this time plus 3 upload intervals.
+CHECK_EVERY_SECONDS = 900
 PGBACKREST_FOLDERS = ("archive", "backup")
 #: The share of the disk that must stay free, because the live stores may use the same disk.
 RESERVE = 0.1
@@ -88,6 +90,18 @@ class Store:
                 return [name, f"{name}.about"], {"backup": name, "content": name, "data_time": seconds_of(match[1])}
         return None
 
+    def summary(self, newest: tuple[list[str], dict[str, object]] | None) -> str:
+        """Changes with the newest backup and with the repository."""
+        identity = self.marker.read_text(encoding="utf-8") if self.marker.is_file() else ""
+        return hashlib.sha256(json.dumps([newest, identity, self.repository().url]).encode()).hexdigest()
+
+    def is_current(self) -> bool:
+        """Whether the bucket recently had the newest backup. Each run of restic derives a key, which is slow by design."""
+        with self.lock("upload"):
+            last = self.recorded("upload")
+            is_recent = 0 <= time.time() - last.get("time", 0) < CHECK_EVERY_SECONDS
+            return bool(is_recent and last.get("summary") == self.summary(self.newest()))
+
     def upload(self) -> dict[str, Any]:
         repository = self.repository(cached=True)
         with self.lock("upload"):
@@ -103,12 +117,15 @@ class Store:
             if newest and not (snapshots and snapshots[-1].tags["content"] == newest[1]["content"]):
                 repository.save(self.directory, *newest, "--exclude=*.pgbackrest.tmp")
                 result = {"changed": True, "backup": newest[1]["backup"], "data_time": newest[1]["data_time"]}
-            self.record("upload", {**result, "time": time.time()})
+            uploaded = {**result, "time": time.time()}
+            self.record("upload", uploaded)
             if len(snapshots) > 1 and time.time() - self.recorded("expiry").get("time", 0) > EXPIRE_EVERY_SECONDS:
                 with self.lock("read", wait=False) as locked:  # not while a drill reads the repository
                     if locked:
                         repository.expire()
                         self.record("expiry", {"time": time.time()})
+            # Last, so that the next run repeats an expiry that failed.
+            self.record("upload", {**uploaded, "summary": self.summary(newest)})
         return result
 
     def usable(self, repository: Repository, snapshot: Snapshot) -> bool:
