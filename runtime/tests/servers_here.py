@@ -197,7 +197,7 @@ def worker(directory: Path, variables: dict[str, str], *queues: str) -> contextl
     """Celery's."""
     command = ["celery", "-A", "sutazai_runtime.tasks.worker", "worker", "-n", f"{uuid.uuid4().hex}@%h"]
     more = ["--concurrency", "1", "--loglevel", "INFO", "--without-mingle", "--without-gossip"]
-    return working(directory, variables, queues, " ready.", *command, *more)
+    return working(directory, variables, queues, " ready.", *command, *more, "--heartbeat-interval", "5")
 
 
 def partition_worker(directory: Path, variables: dict[str, str], *queues: str) -> contextlib.AbstractContextManager:
