@@ -17,7 +17,7 @@ WITHOUT_HOST = frozenset(
         *("assert", "debug", "fail", "group_by", "include_role", "include_tasks", "include_vars", "set_fact"),
         "validate_argument_spec",
     )
-)
+) | {"sutazai.platform.check_rules"}
 
 
 class NotSkipped(BaseException):
