@@ -21,7 +21,7 @@ provisioner:
       gathering: smart
       inject_facts_as_vars: false
       interpreter_python: /usr/bin/python3
-      result_format: yaml
+      callback_result_format: yaml
     ssh_connection:
       pipelining: true
       ssh_args: -o ControlMaster=auto -o ControlPersist=60s -o ServerAliveInterval=15 -o KexAlgorithms=curve25519-sha256

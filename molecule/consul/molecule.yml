@@ -29,7 +29,6 @@ provisioner:
           - {path: /v1/status, port: 8500, users: [operator], hosts: true}
       mesh:
         envoy_version: 1.40.0
-        envoy_ignore_compatibility: true # the lab's Consul is older than any Envoy on PyPI
     host_vars:
       molecule-consul-1:
         envoy_sidecars:
