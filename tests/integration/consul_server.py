@@ -6,7 +6,7 @@ import json
 import os
 import shutil
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -22,7 +22,7 @@ def release(binary: str) -> tuple[int, ...]:
 
 
 @contextmanager
-def running(directory: Path, token: str = "") -> Iterator[str]:
+def running(directory: Path, token: str = "", options: Sequence[str] = ()) -> Iterator[str]:
     """The address of a server of its own. `token` may do everything; without one, none is there yet."""
     http, server, serf, serf_wan, dns = free_ports(5)
     (directory / "consul.json").write_text(
@@ -55,7 +55,7 @@ def running(directory: Path, token: str = "") -> Iterator[str]:
     )
     with (directory / "log").open("w") as log:
         process = subprocess.Popen(
-            [BINARY, "agent", f"-config-file={directory / 'consul.json'}"], stdout=log, stderr=log
+            [BINARY, "agent", f"-config-file={directory / 'consul.json'}", *options], stdout=log, stderr=log
         )
     try:
         yield f"http://127.0.0.1:{http}"

@@ -69,11 +69,11 @@ argument_specs:
         type: str
         no_log: true
         default: "{{ platform_consul_management_token }}"
-      consul_service_reissue_tokens_before:
+      consul_service_reissue_tokens_before: &consul_service_reissue_tokens_before
         description: Replace the Consul ACL token if it was created before this Unix timestamp. Set by C(sutazai.platform.rotate_secrets).
         type: int
         default: "{{ platform_consul_reissue_tokens_before | default(0) }}"
-      consul_service_retire_former_tokens:
+      consul_service_retire_former_tokens: &consul_service_retire_former_tokens
         description: Whether to delete old tokens that have been replaced. C(sutazai.platform.rotate_secrets) enables this in its last step.
         type: bool
         default: "{{ platform_consul_retire_former_tokens | default(false) }}"
@@ -81,6 +81,20 @@ argument_specs:
         description: Timeout for Consul operations, in seconds.
         type: int
         default: 60
+  several:
+    short_description: Register several services with the local Consul agent
+    description: Registers each service like the main entry point, with its own ACL token, and reloads the agent once.
+    options:
+      consul_service_list:
+        description: The services, as in the option C(services) of the module C(sutazai.platform.consul_services).
+        type: list
+        elements: dict
+        required: true
+      consul_service_servers: *consul_service_servers
+      consul_service_management_token: *consul_service_management_token
+      consul_service_reissue_tokens_before: *consul_service_reissue_tokens_before
+      consul_service_retire_former_tokens: *consul_service_retire_former_tokens
+      consul_service_wait_seconds: *consul_service_wait_seconds
   absent:
     short_description: Deregister a service from the local Consul agent
     description: Deregisters a service from the local Consul agent. Removes the service definition, reloads the agent and deletes the service's ACL token.

@@ -7,7 +7,7 @@
 # The directory is younger than the last reload when something in it was removed.
 - name: Reload Consul to deregister {{ consul_service_id }}
   sutazai.platform.clustered_service:
-    name: consul
+    name: "{{ __consul_service_unit }}"
     reload_paths: ["{{ __consul_service_directory }}"]
 
 - name: Delete the Consul ACL token of {{ consul_service_id }}
