@@ -11,7 +11,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.bundle import fil
 class BundleAction(ActionBase):
     """An action says in `perform` what its module is given, and which part of the bundle that may be for."""
 
-    TRANSFERS_FILES = True
+    TRANSFERS_FILES = False  # upload() creates the temporary directory, which costs SSH commands, only when needed
 
     def run(self, tmp=None, task_vars=None):
         result = super().run(tmp, task_vars)

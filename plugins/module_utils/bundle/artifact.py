@@ -91,7 +91,7 @@ def read_receipt(directory):
     return receipt if isinstance(receipt, dict) else {}
 
 
-def is_installed(directory, sha256, member):
+def is_installed(directory: str, sha256: str, member: str) -> bool:
     """Whether `directory` is a finished installation of that very file and still has the member."""
     receipt = read_receipt(directory)
     if receipt.get("sha256") != sha256:
@@ -304,7 +304,7 @@ def install(path, base, version, sha256, member, file):
         shutil.rmtree(incoming, ignore_errors=True)
 
 
-def is_linked(destination, target):
+def is_linked(destination: str, target: str) -> bool:
     return os.path.islink(destination) and os.readlink(destination) == target
 
 

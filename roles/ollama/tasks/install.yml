@@ -28,6 +28,18 @@
 - name: Install the libraries for AMD GPUs
   ansible.builtin.import_tasks: rocm.yml
 
+- name: Find the installed model files
+  sutazai.platform.artifact_info:
+    artifacts: >-
+      {%- set artifacts = [] -%}
+      {%- for part in __ollama_files -%}
+      {%- set _ = artifacts.append({'name': 'model-' ~ part.name, 'version': part.sha256 | replace('sha256:', ''), 'sha256': part.sha256,
+                                    'file': part.file, 'member': part.member, 'destination': part.path}) -%}
+      {%- endfor -%}
+      {{ artifacts }}
+  register: __ollama_fetched
+  when: __ollama_files | length > 1
+
 - name: Fetch the model files
   ansible.builtin.include_role:
     name: sutazai.platform.artifact
@@ -42,6 +54,7 @@
     artifact_destination: "{{ part.path }}"
   loop: "{{ __ollama_files }}"
   loop_control: {loop_var: part, label: "{{ part.name }}"}
+  when: part.path not in __ollama_fetched.installed | default([])
 
 - name: Read the groups of the GPU devices
   ansible.builtin.stat:
