@@ -1,12 +1,9 @@
 ---
-# Before the package, which would start it open to everybody.
-- name: Prevent Alertmanager from starting before it is configured
-  sutazai.platform.files:
+# Without the drop-in, the package would start Alertmanager with no authentication.
+- name: Install the Alertmanager package and its systemd drop-in
+  sutazai.platform.packages:
+    name: [prometheus-alertmanager]
     files:
       - {path: "{{ __alertmanager_drop_in | dirname }}", state: directory, mode: "0755"}
       - path: "{{ __alertmanager_drop_in }}"
         content: "{{ lookup('sutazai.platform.template', 'unit.conf.j2') }}"
-
-- name: Install the Alertmanager package
-  sutazai.platform.packages:
-    name: [prometheus-alertmanager]

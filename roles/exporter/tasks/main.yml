@@ -1,40 +1,24 @@
 ---
-# The drop-in before the package, which would start it open to everybody.
-- name: Write the exporter's systemd drop-in
-  sutazai.platform.files:
+# Without the drop-in, the package would start the exporter with no authentication.
+- name: Install the exporter package and its systemd drop-in
+  sutazai.platform.packages:
+    name: ["{{ __exporter_program.package }}"]
     files:
       - {path: "{{ __exporter_drop_in | dirname }}", state: directory, mode: "0755"}
       - path: "{{ __exporter_drop_in }}"
         content: "{{ lookup('sutazai.platform.template', 'unit.conf.j2') }}"
 
-- name: Install the exporter package
-  sutazai.platform.packages:
-    name: ["{{ __exporter_program.package }}"]
-
-- name: Configure the exporter to require client certificates
+# A separate task, because no_log would hide why the unit failed.
+- name: Write the exporter's configuration that contains secrets
   sutazai.platform.files:
     files: "{{ __exporter_files }}"
-  no_log: "{{ exporter_password | length > 0 or exporter_modules | length > 0 }}"
+  no_log: true
+  when: __exporter_confidential
 
-- name: Collect the metrics of backups, PgBouncer and the log shipper
-  when: exporter_of == 'host'
-  block:
-    - name: Install the host metrics script and its timer
-      sutazai.platform.files:
-        files: "{{ __exporter_script_files }}"
-
-    - name: Start the host metrics timer
-      sutazai.platform.clustered_service:
-        name: sutazai-host-metrics.timer
-
-- name: Start and enable the exporter
+- name: Configure the exporter, and start or restart its units
   sutazai.platform.clustered_service:
     name: "{{ __exporter_unit }}"
+    files: "{{ ([] if __exporter_confidential else __exporter_files) + (__exporter_script_files if exporter_of == 'host' else []) }}"
     restart_paths: "{{ ['/usr/bin/' ~ __exporter_program.package, __exporter_drop_in] + __exporter_files | map(attribute='path') }}"
-  register: __exporter_service
-
-- name: Restart the exporter if the configuration has changed
-  sutazai.platform.clustered_service:
-    name: "{{ __exporter_unit }}"
-    state: restarted
-  when: __exporter_service.restart_needed
+    on_stale: restart
+    units: "{{ [{'name': 'sutazai-host-metrics.timer'}] if exporter_of == 'host' else [] }}"

@@ -65,6 +65,7 @@ __exporter_watched_units: [".*backup.*", consul-snapshot, patroni-partitions, "p
 # The settings file comes last, because the unit can start as soon as that file exists.
 __exporter_files: "{{ __exporter_program.files | default([]) + [__exporter_settings] }}"
 __exporter_settings: {path: "{{ __exporter_program.settings_file }}", content: "{{ __exporter_program.settings }}", group: prometheus, mode: "0640"}
+__exporter_confidential: "{{ exporter_password | length > 0 or exporter_modules | length > 0 }}"
 __exporter_script: /usr/local/lib/sutazai/host-metrics
 __exporter_script_files:
   - {path: "{{ __exporter_text_directory }}", state: directory, mode: "0755"}

@@ -18,3 +18,4 @@ __guard_files:
     validate: haproxy -c -f %s
   - {path: "{{ __guard_unit_file }}", content: "{{ lookup('sutazai.platform.template', 'guard.service.j2') }}"}
   - {path: "{{ __guard_reload_file }}", content: "{{ lookup('sutazai.platform.template', 'reload-certificates.j2') }}", mode: "0755"}
+__guard_all_files: "{{ [__guard_directory] + guard_extra_files + __guard_files }}" # the validation reads the extra files

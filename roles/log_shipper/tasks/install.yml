@@ -1,14 +1,7 @@
 ---
-- name: Create the log shipper's system user
-  ansible.builtin.user:
-    name: "{{ __log_shipper_name }}"
-    system: true
-    home: /nonexistent
-    create_home: false
-    shell: /usr/sbin/nologin
-
-- name: Create the log shipper's state directory, and check whether rsyslog is installed
+- name: Create the log shipper's user and state directory, and check whether rsyslog is installed
   sutazai.platform.files:
+    user: {name: "{{ __log_shipper_name }}", home: /nonexistent}
     files: [{path: "/var/lib/{{ __log_shipper_name }}", state: directory, owner: "{{ __log_shipper_name }}", mode: "0700"}]
     look_for: [/usr/sbin/rsyslogd]
   register: __log_shipper_state

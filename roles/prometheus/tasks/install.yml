@@ -1,12 +1,9 @@
 ---
-# Before the package, which would start it open to everybody.
-- name: Prevent Prometheus from starting before it is configured
-  sutazai.platform.files:
+# Without the drop-in, the package would start Prometheus with no authentication.
+- name: Install the Prometheus package and its systemd drop-in
+  sutazai.platform.packages:
+    name: [prometheus]
     files:
       - {path: "{{ __prometheus_drop_in | dirname }}", state: directory, mode: "0755"}
       - path: "{{ __prometheus_drop_in }}"
         content: "{{ lookup('sutazai.platform.template', 'unit.conf.j2') }}"
-
-- name: Install the Prometheus package
-  sutazai.platform.packages:
-    name: [prometheus]

@@ -13,15 +13,6 @@ __prometheus_targets_unit: /etc/systemd/system/prometheus-targets.service
 __prometheus_drop_in: /etc/systemd/system/prometheus.service.d/sutazai.conf
 __prometheus_host: "{{ '[' ~ prometheus_address ~ ']' if ':' in prometheus_address else prometheus_address }}"
 __prometheus_url: "https://{{ __prometheus_host }}:{{ prometheus_port }}"
-# Of the disk with its data, 0 where that isn't known.
-__prometheus_disk_bytes: >-
-  {%- set found = namespace(mount='', size=0) -%}
-  {%- for mount in ansible_facts.mounts | default([]) -%}
-  {%- if (prometheus_data_directory ~ '/').startswith(mount.mount | regex_replace('/*$', '/')) and mount.mount | length > found.mount | length -%}
-  {%- set found.mount = mount.mount -%}{%- set found.size = mount.size_total | default(0) -%}
-  {%- endif -%}
-  {%- endfor -%}
-  {{ found.size }}
 # As in the role registry: the same password has the same hash at each run.
 __prometheus_salt: "{{ (platform_name ~ '/' ~ inventory_hostname ~ '/' ~ prometheus_user) | hash('sha256') | truncate(21, true, '') ~ '.' }}"
 __prometheus_web_settings:
