@@ -6,6 +6,7 @@
 - name: Install Docker and form the Swarm
   hosts: &nodes "{{ groups['swarm_managers'] | default([]) | union(groups['agents'] | default([])) }}"
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   roles:
     - role: sutazai.platform.docker
       tags: &swarm [agents, docker, swarm]
@@ -31,6 +32,7 @@
 - name: Install the registrar, which registers containers in Consul
   hosts: *nodes
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   roles:
     - role: sutazai.platform.runtime
       tags: &registrar [agents, runtime, registrar]
@@ -52,6 +54,7 @@
 - name: Deploy the agents to the Swarm
   hosts: *nodes
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   # What one manager refuses for all shall not be half done by the others.
   any_errors_fatal: true
   roles:

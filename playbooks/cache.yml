@@ -6,6 +6,7 @@
 - name: Install Redis and form the cluster
   hosts: redis
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]
   roles:
     - role: sutazai.platform.redis
@@ -27,6 +28,7 @@
 - name: Install the Redis copier for a migration
   hosts: &copier "{{ groups['redis_copier'] | default([]) }}"
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   roles:
     - role: sutazai.platform.runtime
       tags: &redis_copier [cache, runtime, redis_copier]

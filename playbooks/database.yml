@@ -6,6 +6,7 @@
 - name: Install PostgreSQL, Patroni and PgBouncer and form the cluster
   hosts: postgresql
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]
   roles:
     - role: sutazai.platform.patroni

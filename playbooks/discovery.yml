@@ -7,6 +7,7 @@
 - name: Install and configure Consul on every host
   hosts: "{{ groups['all'] | difference(groups['consul_servers_removed'] | default([])) }}"
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]
   roles:
     - role: sutazai.platform.consul

@@ -7,6 +7,7 @@
 - name: Install and configure the gateways, one host at a time
   hosts: "{{ groups['gateways'] | default([]) }}"
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]
   serial: 1
   tags: &gateways [gateway, gateways, kong, envoy_gateway]
@@ -30,6 +31,7 @@
 - name: Install and configure the load balancers
   hosts: "{{ groups['load_balancers'] | default([]) }}"
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]
   roles:
     - role: sutazai.platform.haproxy

@@ -14,6 +14,7 @@
 - name: Remove Neo4j from the hosts in neo4j_removed
   hosts: "{{ groups['neo4j_removed'] | default([]) | difference(groups['neo4j'] | default([])) }}"
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]
   tags: [memory, neo4j]
   tasks:

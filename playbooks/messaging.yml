@@ -6,6 +6,7 @@
 - name: Install and configure RabbitMQ
   hosts: rabbitmq
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   roles:
     - role: sutazai.platform.rabbitmq
       tags: &rabbitmq [messaging, rabbitmq]

@@ -7,6 +7,7 @@
 - name: Install the node exporter on every host
   hosts: "{{ groups['all'] if groups['monitoring'] | default([]) else [] }}"
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]
   roles:
     - role: sutazai.platform.exporter
@@ -28,6 +29,7 @@
 - name: Install Alertmanager and Prometheus
   hosts: "{{ groups['monitoring'] | default([]) }}"
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]
   roles:
     - role: sutazai.platform.alertmanager
@@ -61,6 +63,7 @@
 - name: Install VictoriaLogs
   hosts: "{{ groups['logs'] | default([]) }}"
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]
   roles:
     - role: sutazai.platform.victorialogs
@@ -88,6 +91,7 @@
 - name: Install Jaeger and the OpenTelemetry Collector
   hosts: "{{ groups['tracing'] | default([]) }}"
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]
   roles:
     - role: sutazai.platform.jaeger

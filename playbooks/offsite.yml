@@ -11,6 +11,7 @@
   hosts: >-
     {{ groups['all'] if hostvars[groups['all'] | first | default('localhost')].platform_backup_bucket | default('') else [] }}
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]
   vars_files: [parts/offsite/vars/pgbackrest.yml]
   roles:

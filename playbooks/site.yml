@@ -4,7 +4,12 @@
 # arguments of listed roles under any tag, validation may need facts, and a tagged play gathers facts only for its own tags.
 - name: Check the inventory and the hosts
   ansible.builtin.import_playbook: preflight.yml
-  vars: &connection {ansible_pipelining: true} # needed to become postgres when the login user is not root
+  vars: &connection
+    ansible_pipelining: true # needed to become postgres when the login user is not root
+    # base.yml gathers the facts under every tag. Later plays gather them only if some are missing, as with --start-at-task.
+    __gather_facts: >-
+      {{ omit if hostvars is undefined or ansible_play_hosts_all | map('extract', hostvars) | selectattr('ansible_facts.distribution', 'undefined') | list
+         else false }}
 - name: Prepare every host
   ansible.builtin.import_playbook: base.yml
   vars: *connection

@@ -7,18 +7,18 @@
 - name: Install the runtime package and the Celery workers
   hosts: "{{ groups['agents'] | default([]) }}"
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   roles:
     - role: sutazai.platform.runtime
+      when: __runtime_environment is undefined # once for each host and run
       tags: &celery [workers, runtime, celery]
     - role: sutazai.platform.celery
       tags: *celery
   post_tasks:
     - name: Find the hosts whose workers need a restart
       ansible.builtin.group_by:
-        key: "celery_restart_{{ __celery_stale | ternary('needed', 'not_needed') }}"
+        key: "celery_restart_{{ __celery_service.restart_needed | ternary('needed', 'not_needed') }}"
       changed_when: false # a group in memory
-      vars:
-        __celery_stale: "{{ __celery_service.results | selectattr('restart_needed') | length > 0 }}"
       tags: *celery
 
 - name: Restart the reconfigured Celery workers and verify all workers
@@ -28,8 +28,10 @@
 - name: Install the autoscaler on every Swarm node
   hosts: &nodes "{{ groups['swarm_managers'] | default([]) | union(groups['agents'] | default([])) }}"
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   roles:
     - role: sutazai.platform.runtime
+      when: __runtime_environment is undefined # once for each host and run
       tags: &autoscaler [workers, runtime, autoscaler]
     - role: sutazai.platform.autoscaler
       tags: *autoscaler
@@ -42,8 +44,10 @@
 - name: Install Flower
   hosts: &flowers "{{ groups['flower'] | default([]) }}"
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   roles:
     - role: sutazai.platform.runtime
+      when: __runtime_environment is undefined # once for each host and run
       tags: &flower [workers, runtime, flower]
     - role: sutazai.platform.flower
       tags: *flower

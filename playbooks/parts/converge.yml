@@ -8,6 +8,7 @@
 - name: "Install and configure {{ converge_role | default('nothing') }}"
   hosts: &hosts "{{ groups[converge_group | default('')] | default([]) }}"
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]
   roles:
     # Listed, not included, so that the role's own tags can be selected. The default is for a syntax check of this file alone.
@@ -48,5 +49,6 @@
       ansible.builtin.include_role:
         name: "sutazai.platform.{{ converge_role }}"
         tasks_from: verify
+        rolespec_validate: false # an earlier play has validated the role's variables
         apply: {tags: *tags}
       tags: *tags

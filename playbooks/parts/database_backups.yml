@@ -4,6 +4,7 @@
 - name: Set up WAL archiving and backups for PostgreSQL
   hosts: "{{ 'postgresql:backup' | sutazai.platform.existing_groups(groups) }}"
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]
   tags: &pgbackrest [database, pgbackrest]
   tasks:

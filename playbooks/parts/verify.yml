@@ -9,3 +9,4 @@
       ansible.builtin.include_role:
         name: "sutazai.platform.{{ verify_role }}"
         tasks_from: verify
+        rolespec_validate: false # an earlier play has validated the role's variables

@@ -99,6 +99,7 @@ class Platform:
     ) -> None:
         self.directory, self.log, self.state = directory, directory / "log", directory / "state.json"
         self.collection = directory / "ansible_collections" / "sutazai" / "platform"
+        self.gathering = "explicit"
         # What playbooks know of components, the filters by which they ask for it, and what renders templates.
         known = ("meta", "plugins/filter", "plugins/lookup", "plugins/module_utils", "plugins/plugin_utils")
         for part in dict.fromkeys(("playbooks", *known, *parts)):
@@ -149,7 +150,7 @@ class Platform:
             *options,
             str(self.playbook),
             ANSIBLE_COLLECTIONS_PATH=str(self.directory),
-            ANSIBLE_GATHERING="explicit",
+            ANSIBLE_GATHERING=self.gathering,
             ANSIBLE_CALLBACKS_ENABLED="ansible.builtin.default",
             ANSIBLE_PIPELINING="1",
             STATE=str(self.state),

@@ -41,11 +41,12 @@ RESTARTED_BY = {
     "swarm": "Rolling restart: Docker: Restart Docker",
     "haproxy": "Rolling restart: load balancers: Silence alerts, release the virtual IP and restart",
     "keepalived": "Rolling restart: load balancers: Silence alerts, release the virtual IP and restart",
+    **{role: f"{role} : Start or restart" for role in ("registrar", "autoscaler", "log_shipper")},
     **{
         role: f"{role} : Restart "
         for role in (
-            *("registry", "redis_copier", "registrar", "autoscaler", "flower", "prometheus", "alertmanager"),
-            *("victoriametrics", "grafana", "jaeger", "otel_collector", "victorialogs", "log_shipper"),
+            *("registry", "redis_copier", "flower", "prometheus", "alertmanager"),
+            *("victoriametrics", "grafana", "jaeger", "otel_collector", "victorialogs"),
         )
     },
 }
@@ -129,9 +130,9 @@ def test_what_is_restarted_by_a_name_is_set_up_by_it(playbooks, name):
 
 
 def test_a_failing_application_cannot_prevent_monitoring_and_backups(playbooks):
-    tags = [tags for play in playbooks["site"] for _task, tags in play.tasks if "always" not in tags]
-    first = next(index for index, each in enumerate(tags) if "application_services" in each)
-    assert [each for each in tags[first:] if not {"application_services", "smoke_test"} & set(each)] == []
+    tasks = [task for play in playbooks["site"] for task in play.tasks if "always" not in task[1]]
+    first = next(index for index, (name, _) in enumerate(tasks) if name.startswith("sutazai.platform.applications : "))
+    assert [name for name, tags in tasks[first:] if not {"application_services", "smoke_test"} & tags] == []
 
 
 def test_the_manual_has_every_tag():
@@ -243,3 +244,40 @@ def test_without_a_virtual_address_haproxy_runs_alone(tmp_path):
     done = platform.run(platform_vip="")
     assert done.returncode == 0, done.stdout[-3000:] + done.stderr
     assert platform.noted() == ["haproxy main lb-1", "haproxy restart lb-1", "haproxy verify lb-1"]
+
+
+FACTS = """
+from ansible.module_utils.basic import AnsibleModule
+AnsibleModule(argument_spec={"gather_subset": {"type": "list"}}).exit_json(ansible_facts={"ansible_distribution": "Debian"})
+"""
+
+
+@pytest.mark.parametrize(
+    ("playbook", "options"), [("site", []), ("site", ["--start-at-task=Use a fact"]), ("cache", [])]
+)
+def test_stock_ansible_gathers_facts_once(tmp_path, playbook, options):
+    platform = noting(tmp_path, playbook)
+    platform.gathering = "implicit"
+    platform.write("plugins/modules/facts.py", FACTS)
+    use = {**platform.note("{{ ansible_facts['distribution'] }}"), "name": "Use a fact"}
+    platform.write("roles/redis/tasks/main.yml", [use, {"set_fact": REGISTERED["redis"]}])
+    done = platform.run(
+        None, "--tags=redis", "--limit=redis-1", *options, ansible_facts_modules=["sutazai.platform.facts"]
+    )
+    assert done.returncode == 0, done.stdout[-3000:] + done.stderr
+    assert platform.noted()[0] == "Debian"
+    assert done.stdout.count("TASK [Gathering Facts]") == 1
+
+
+def test_the_runtime_is_installed_once_on_each_host(tmp_path):
+    groups = {"agents": ["a"], "swarm_managers": ["a", "m"], "flower": ["a", "m", "f"]}
+    platform = Platform(tmp_path, "workers", groups, {}, __celery_service={"restart_needed": False})
+    for role in ("runtime", "celery", "autoscaler", "flower"):
+        platform.write(f"roles/{role}/tasks/verify.yml", [{"meta": "noop"}])
+    register = load_yaml(ROLES / "runtime/tasks/install.yml")[-1]["register"]
+    platform.write(
+        "roles/runtime/tasks/main.yml", [{**platform.note("{{ inventory_hostname }}"), "register": register}]
+    )
+    done = platform.run()
+    assert done.returncode == 0, done.stdout[-3000:] + done.stderr
+    assert platform.noted() == ["a", "m", "f"]

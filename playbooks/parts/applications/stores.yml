@@ -40,6 +40,7 @@
 - name: Create the applications' databases
   hosts: "{{ 'applications_on_postgresql' | sutazai.platform.existing_groups(groups) }}"
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   any_errors_fatal: true
   tasks:
     - name: Create the databases, users and extensions
@@ -52,6 +53,7 @@
 - name: Create the applications' virtual hosts
   hosts: "{{ 'applications_on_rabbitmq' | sutazai.platform.existing_groups(groups) }}"
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   any_errors_fatal: true
   tasks:
     - name: Create the virtual hosts and users
@@ -64,6 +66,7 @@
 - name: Connect the Swarm's nodes to the applications' stores
   hosts: *nodes
   become: true
+  gather_facts: "{{ __gather_facts | default(omit) }}"
   any_errors_fatal: true # a service must not start while one node lacks its isolation
   roles:
     - role: sutazai.platform.application_network
