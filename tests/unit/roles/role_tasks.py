@@ -29,7 +29,7 @@ def written(role: Role, path: str) -> dict[str, Any]:
     """The role's `files` entry for a path. Other entries are not rendered."""
     select = trust_as_template("{{ entries | selectattr('path', 'eq', wanted) }}")
     errors = []
-    for module, task in [(module, task) for module in WRITERS for task in tasks_with(role, module)]:
+    for module, task in [(name, found) for name in WRITERS for found in tasks_with(role, name)]:
         variables = role.variables | task.get("vars", {}) | {"entries": task[module].get("files", []), "wanted": path}
         try:
             if found := Templar(role.loader, variables).template(select):

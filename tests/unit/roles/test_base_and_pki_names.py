@@ -14,7 +14,12 @@ from tests.unit.roles.role_tasks import written
 def hosts_file(before: str, *hosts: str) -> str:
     addresses = {host: {"platform_address": f"10.20.0.{number}"} for number, host in enumerate(hosts, 21)}
     inventory = {"groups": {"all": list(hosts)}, "hostvars": addresses, "platform_domain": "platform.internal"}
-    role = Role("base", inventory, ansible_facts={}, __base_hosts_file={"content": b64encode(before.encode()).decode()})
+    role = Role(
+        "base",
+        inventory,
+        ansible_facts={"virtualization_role": "host"},
+        __base_hosts_file={"content": b64encode(before.encode()).decode()},
+    )
     return written(role, "/etc/hosts")["content"]
 
 
@@ -144,8 +149,8 @@ def test_each_invalid_artifact_setting_has_its_own_message(name: str, value: obj
     role = Role("pki", {})
     role.directory = role.directory.with_name("artifact")
     defaults = role.loader.load_from_file(str(role.directory / "defaults/main.yml"), trusted_as_template=True)
-    role.templar.available_variables = {**defaults, **ARTIFACT}
+    role.variables = {**defaults, **ARTIFACT}
     assert errors(role) == []
-    role.templar.available_variables = {**defaults, **ARTIFACT, name: value}
+    role.variables = {**defaults, **ARTIFACT, name: value}
     (message,) = errors(role)
     assert message.startswith(expected)
