@@ -25,7 +25,12 @@ def test_a_role_is_in_the_table_once():
 
 def test_tasks_read_only_groups_that_can_exist():
     """A misspelled group is empty, so its tasks are skipped without an error."""
-    temporary = (".*_restart_(needed|leader)", "rolling_reboot_.*", "scale_(new|existing)", "status_up_.*")
+    temporary = (
+        ".*_restart_(needed|leader)",
+        "(rolling_reboot|rotate_secrets)_.*",
+        "scale_(new|existing)",
+        "status_up_.*",
+    )
     known = re.compile("|".join([*components.group_roles(), "clients", "legacy_.*", *temporary]))
     read = {(name, group) for name in ansible_files() for group in re.findall(r"groups\['(\w+)'\]", text_of(name))}
     assert read
