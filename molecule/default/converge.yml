@@ -21,5 +21,13 @@
     backups_program: |
       import shutil
       import sys
+
+      import backup_files
+
+      def make(path):
+          shutil.copyfile(sys.argv[3], path)
+          return {"lines": len(open(path).readlines())}
+
+      print(backup_files.main("names", make))
   roles:
     - sutazai.platform.backups
