@@ -8,6 +8,6 @@ repos:
       - {id: yamllint, name: yamllint, entry: .venv/bin/yamllint --strict, language: system, types: [yaml]}
       - id: rules
         name: the project's own rules
-        entry: .venv/bin/python -m pytest --quiet tests/quality
+        entry: .venv/bin/python -m pytest --quiet -m quick tests/quality
         language: system
         pass_filenames: false

@@ -1,4 +1,4 @@
-# `make lab` builds the lab and converges it; `make test` runs every check. `make help` lists the rest.
+# `make lab` builds the lab and converges it; `make test` runs the quick checks. `make help` lists the rest.
 SHELL := /bin/bash
 .SHELLFLAGS := -eu -o pipefail -c
 .DEFAULT_GOAL := help

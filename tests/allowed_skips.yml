@@ -15,18 +15,17 @@
 - {tests: '\.unit\.roles\.', reason: there is no systemd-analyze}
 
 # Cases that don't apply.
-- {tests: quality\.test_tasks, reason: names the markers that it looks for}
 - {tests: test_postgresql_partition, reason: "it takes a superuser|needs a server of our own|needs a directory on the server|isn't ours"}
 
 # The three-host lab has no hosts for these components, and no Redis Cluster. Guard, backups and consul_service have tests for their Molecule scenarios.
-- step: "^e2e: "
+- step: "^(e2e|requests|components): "
   tests: '\.test_(chroma|envoy|flower|jaeger|neo4j|otel_collector|redis|redis_copier|victoriametrics|guard|backups|consul_service)::'
   reason: got empty parameter set|no mesh in this inventory
-- {step: "^e2e: ", tests: "test_haproxy::test_who_asks_too_often", reason: got empty parameter set}
-- {step: "^e2e: ", tests: test_request, reason: no tracing in this inventory}
-- {step: "^(e2e|clusters): ", tests: "test_failover::", reason: has not been run here}
+- {step: "^(e2e|requests|components): ", tests: "test_haproxy::test_who_asks_too_often", reason: got empty parameter set}
+- {step: "^(e2e|requests|components): ", tests: test_request, reason: no tracing in this inventory}
+- {step: "^(e2e|components|topology): ", tests: "test_failover::", reason: has not been run here}
 
-# The 17 hosts have only the four clusters, and Redis in cluster mode.
-- step: "^clusters: the lab from end to end"
-  tests: '\.test_(?!(base|pki|consul|rabbitmq|redis|patroni|pgbouncer|pgbackrest|clients)::)'
+# The 19 hosts have only the four clusters and the gateways, and Redis in cluster mode.
+- step: "^topology: the lab from end to end"
+  tests: '\.test_(?!(base|pki|consul|rabbitmq|redis|patroni|pgbouncer|pgbackrest|clients|gateway)::)'
   reason: got empty parameter set|in this inventory

@@ -18,6 +18,10 @@ from ansible.utils.collection_loader import AnsibleCollectionConfig
 from ansible.utils.collection_loader._collection_finder import _AnsibleCollectionFinder
 from hypothesis import settings
 
+from tests.tools.selection import pytest_configure, pytest_itemcollected
+
+__all__ = ["pytest_configure", "pytest_itemcollected"]
+
 CHECKOUT = Path(__file__).resolve().parent.parent
 
 if AnsibleCollectionConfig.collection_finder is None:

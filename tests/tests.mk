@@ -2,12 +2,16 @@
 STAGE = $(BIN)/python -m tests.tools
 
 # What may be set: make molecule SCENARIO=redis DEBIAN=12; make unit ARGS=-x
-export SUITE SCENARIO DEBIAN ARGS
+export SUITE ONLY LIST KEEP REUSE KEEP_GOING SCENARIO DEBIAN ARGS
 
-.PHONY: test test-all lint quality sanity unit newest integration molecule e2e bench docs site changelog runtime-test runtime-wheel runtime-archive runtime-proto runtime-requirements agent-image
-test: $(VENV_STAMP) ## Run all checks, as CI does (SUITE= adds slow suites; see tests/README.md)
+.PHONY: test ci test-due test-all lint quality sanity unit newest integration molecule e2e bench docs site changelog runtime-test runtime-wheel runtime-archive runtime-proto runtime-requirements agent-image
+test: $(VENV_STAMP) ## Run the quick linters and tests, without root (SUITE= runs suites instead; see tests/README.md)
 	@$(STAGE) test
-test-all: $(VENV_STAMP) ## Run all checks and all slow suites
+ci: $(VENV_STAMP) ## Run what CI runs, as root; installs packages and removes the lab (ONLY= selects stages)
+	@$(STAGE) ci
+test-due: $(VENV_STAMP) ## List and run the suites whose sources changed since they passed (LIST=1 only lists them)
+	@$(STAGE) test-due
+test-all: $(VENV_STAMP) ## Run make ci and all suites
 	@$(STAGE) test-all
 lint: $(VENV_STAMP) ## Run yamllint, ansible-lint, ruff, shellcheck and the MkDocs build
 	@$(STAGE) lint

@@ -6,6 +6,8 @@ from memory_database import empty_memory, memory_server
 from scripted_models import scripted
 from servers_here import broker, broker_settings, model_server, redis_settings, tls_broker_settings, topology
 
+from tests.tools.selection import pytest_configure, pytest_itemcollected
+
 __all__ = [
     "broker",
     "broker_settings",
@@ -13,6 +15,8 @@ __all__ = [
     "empty_memory",
     "memory_server",
     "model_server",
+    "pytest_configure",
+    "pytest_itemcollected",
     "redis_settings",
     "scripted",
     "tls_broker_settings",

@@ -15,6 +15,7 @@ SHARE_THE_LAB = tuple(PurePath(path).name for path in (*TALK_TO_THE_LAB, STOPS_M
 LONGEST = (
     *SHARE_THE_LAB,
     "test_rabbitmq_scaling.py",
+    "test_postgresql_restore.py",
     "test_redis_sentinel.py",
     "test_monitoring_roles.py",
     "test_consul_scaling.py",

@@ -5,7 +5,6 @@ python -m tests.tools.e2e curl                   runs the curl command that site
 python -m tests.tools.e2e again                  checks that a second run of site.yml changes and restarts nothing
 python -m tests.tools.e2e check                  checks that --check reports no changes on the installed lab, with the linear strategy
 python -m tests.tools.e2e upgrade                checks that a rolling upgrade without pending upgrades changes and restarts nothing
-python -m tests.tools.e2e end                    removes the hosts to free CPU time, and keeps the network and the mirror
 """
 
 from __future__ import annotations
@@ -19,9 +18,7 @@ import time
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from lab import combined, converge, inventory, nodes, settings
-from lab.__main__ import exclusive
-from lab.console import Console
+from lab import combined, converge, inventory, settings
 from tests.tools import suites
 from tests.tools.run import CHECKOUT
 
@@ -182,22 +179,12 @@ def upgrade() -> list[str]:
     return played.problems("the upgrade", "changed") + restarted(before)
 
 
-def end() -> list[str]:
-    own = settings.load(CHECKOUT)
-    ours = [container.host for container in nodes.containers(own) if container.role == "host"]
-    with exclusive(own):
-        hosts = [name for name in ours if not name.startswith("molecule-")]
-        nodes.remove(Console(own.directory, "remove", 1), own, hosts)
-    return []
-
-
 RUNS = {
     "fresh": fresh,
     "curl": curl,
     "again": again,
     "check": check,
     "upgrade": upgrade,
-    "end": end,
 }
 
 

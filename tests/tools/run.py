@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import re
 import signal
@@ -22,8 +23,7 @@ LOGS = CHECKOUT / ".cache" / "test-logs"
 TAIL_LINES = 80
 LAST_LINES = 25
 END_SECONDS = 60  # what an interrupted step may take to tidy up
-#: The niceness of each lane. The lab waits for the second and the third lane, and nothing waits for the fourth.
-NICENESS = (0, 5, 5, 19)
+TOTALS = re.compile(r"^(\d+) passed, (\d+) failed$", re.MULTILINE)
 
 
 @dataclass(frozen=True)
@@ -31,7 +31,7 @@ class Step:
     name: str
     argv: Sequence[str]
     environment: Mapping[str, str] = field(default_factory=dict)
-    needs: Sequence[str] = ()  # steps that must have passed
+    needs: Sequence[str] = ()  # earlier steps that must have passed, if the run has them
     show: bool = False  # its output is meant for people
 
 
@@ -57,7 +57,7 @@ class Run:
         self.stopped_by = ""
         self.results: list[Result] = []
         self._over: set[str] = set()
-        self._passed: set[str] = set()
+        self._passed: dict[str, bool] = {}
         self._processes: set[subprocess.Popen[str]] = set()
         self._changed = threading.Condition()
 
@@ -70,16 +70,15 @@ class Run:
             self.results.append(result)
             name = f"{result.stage}: {result.step}"
             self._over.add(name)
-            if result.outcome == "passed":
-                self._passed.add(name)
+            self._passed[result.step] = result.outcome == "passed"
             self._changed.notify_all()
         if result.outcome == "failed" and not self.keep_going:
             self.stop(f"{result.stage}: {result.step} failed")
 
-    def missing(self, stage: str, needs: Sequence[str]) -> list[str]:
-        """Steps of the same stage that haven't passed, in whichever lane they were."""
+    def missing(self, needs: Sequence[str]) -> list[str]:
+        """The named steps whose latest run did not pass."""
         with self._changed:
-            return [need for need in needs if f"{stage}: {need}" not in self._passed]
+            return [need for need in needs if not self._passed.get(need, True)]
 
     def stop(self, why: str) -> None:
         """Interrupt what runs, as Ctrl-C would: tests end the servers that they have started."""
@@ -107,9 +106,9 @@ class Run:
             process.kill()
 
 
-def pytest(name: str, *arguments: str, **keywords) -> Step:
+def pytest(name: str, *arguments: str, python: str = sys.executable, **keywords) -> Step:
     """A step whose tests count one by one."""
-    return Step(name, [sys.executable, "-m", "pytest", "--quiet", "--durations=5", *arguments], **keywords)
+    return Step(name, [python, "-m", "pytest", "--quiet", "--durations=5", *arguments], **keywords)
 
 
 def counts(report: Path) -> tuple[int, int, int]:
@@ -156,6 +155,8 @@ def run_step(stage: str, step: Step, show: bool, run: Run) -> Result:
         code, processor = follow(argv, environment(step.environment), sink, show or step.show, run)
     seconds = time.monotonic() - began
     passed, failed, skipped = counts(report) if report.exists() else (int(code == 0), int(code != 0), 0)
+    if not report.exists() and (totals := TOTALS.findall(log.read_text(errors="replace"))):
+        passed, failed = map(int, totals[-1])  # the step was a run of its own
     if run.stopped_by:
         return Result(
             stage, step.name, "interrupted", seconds, passed, skipped=skipped, note=f"because {run.stopped_by}"
@@ -193,11 +194,18 @@ def follow(argv: Sequence[str], env: Mapping[str, str], sink, show: bool, run: R
         return 127, 0.0
     run.started(process)
     with process:
-        for line in process.stdout or ():
-            sink.write(line)
-            sink.flush()
-            if show or line.startswith("SKIPPED"):
-                print(line, end="", flush=True)
+        try:
+            for line in process.stdout or ():
+                sink.write(line)
+                sink.flush()
+                if show or line.startswith("SKIPPED"):
+                    print(line, end="", flush=True)
+        except KeyboardInterrupt:  # only in the main thread; run_lanes stops the steps of its own threads
+            run.stop("the run was interrupted")
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                process.communicate(timeout=END_SECONDS)
+            run.kill()
+            raise
         try:
             _, status, usage = os.wait4(process.pid, 0)
             process.returncode = os.waitstatus_to_exitcode(status)
@@ -209,9 +217,11 @@ def follow(argv: Sequence[str], env: Mapping[str, str], sink, show: bool, run: R
     return code, processor
 
 
-def run_stage(name: str, steps: Sequence[Step], run: Run, show: bool = False) -> None:
+def run_stage(name: str, steps: Sequence[Step], run: Run, show: bool = False) -> bool:
+    """Returns whether all steps passed."""
+    passed = True
     for step in steps:
-        missing = run.missing(name, step.needs)
+        missing = run.missing(step.needs)
         if missing or run.stopped_by:
             why = f"because {run.stopped_by}" if run.stopped_by else f"because {missing[0]!r} did not pass"
             print(f"-- {name}: {step.name}: not run {why}", flush=True)
@@ -222,6 +232,8 @@ def run_stage(name: str, steps: Sequence[Step], run: Run, show: bool = False) ->
             took = f"{result.outcome} after {duration(result.seconds)} {result.note}".rstrip()
             print(f"   {name}: {step.name}: {took}", flush=True)
         run.over(result)
+        passed &= result.outcome == "passed"
+    return passed
 
 
 @dataclass(frozen=True)
@@ -234,21 +246,18 @@ class Part:
 
 
 def run_lanes(lanes: Sequence[Sequence[Part]], run: Run) -> None:
-    """The lanes side by side, as a cluster that waits leaves the processors idle; each lane in its order.
+    """Runs the lanes in parallel, and the parts of each lane in order."""
 
-    The first is the longest, so the others take what it leaves of the processors.
-    """
-
-    def follow_lane(number: int, parts: Sequence[Part]) -> None:
-        os.nice(NICENESS[number])  # on Linux only this thread, and what it starts
+    def follow_lane(parts: Sequence[Part]) -> None:
         for part in parts:
             run.wait_for(part.after)
             try:
                 run_stage(part.stage, part.steps(), run)
             except Exception as error:  # in a thread, nobody else would hear of it
                 run.over(Result(part.stage, "build the list of steps", "failed", 0.0, failed=1, note=f"{error!r}"))
+                run.stop(f"{part.stage} has no steps")  # another lane may be waiting for them
 
-    threads = [threading.Thread(target=follow_lane, args=lane, daemon=True) for lane in enumerate(lanes)]
+    threads = [threading.Thread(target=follow_lane, args=(lane,), daemon=True) for lane in lanes]
     try:
         for thread in threads:
             thread.start()
@@ -295,6 +304,9 @@ def summary(results: Sequence[Result], seconds: float) -> str:
     passed = sum(result.passed for result in results)
     failed = sum(result.failed for result in results)
     skipped = sum(result.skipped for result in results)
-    lines += ["", f"Total time: {duration(seconds)}. Logs are in {LOGS.relative_to(CHECKOUT)}"]
-    lines += [f"{passed} passed, {failed} failed, {skipped} skipped"]
+    lines += [
+        "",
+        f"Total time: {duration(seconds)}. Skipped tests: {skipped}. Logs are in {LOGS.relative_to(CHECKOUT)}",
+    ]
+    lines += [f"{passed} passed, {failed} failed"]
     return "\n".join(line.rstrip() for line in lines)

@@ -90,7 +90,7 @@ def main() -> int:
     provide_pip(HOME)
     python = f"{sys.version_info.major}.{sys.version_info.minor}"
     argv = ["ansible-test", "sanity", "--color", "no", "--truncate", "0", "--python", python, "--requirements"]
-    for name, reason in SKIPPED.items():
+    for name, reason in () if "--test" in sys.argv else SKIPPED.items():
         print(f"SKIPPED {name}: {reason}", flush=True)
         argv += ["--skip-test", name]
     environment = {**os.environ, "HOME": str(HOME)}

@@ -92,3 +92,28 @@ def servers(size: str = "") -> dict[str, str]:
             "SUTAZAI_TEST_POSTGRESQL_CA_FILE": str(authority),
         }
     return found
+
+
+def build() -> None:
+    """Puts the loopback tests' binaries into the lab's cache. This needs Docker only if one is missing, and starts no host."""
+    from lab import builds, engine, image, mirror, network
+    from lab.__main__ import exclusive
+    from lab.console import Console
+    from lab.settings import load
+
+    settings = load(CHECKOUT)
+    wanted = [each for each in builds.load() if each.default and each.name in ("consul", "fabio", "envoy")]
+    if all(builds.cached(settings, artifact) for artifact in wanted):
+        return
+    settings.directory.mkdir(parents=True, exist_ok=True)
+    console = Console(settings.directory, "integration", 1)
+    with exclusive(settings), console.step("artifacts", "Download or build the third-party programs"):
+        engine.ensure(console, settings.directory)
+        node = image.ensure(console, settings, settings.release)
+        network.ensure(console, settings)
+        mirror.ensure(console, settings, node)
+        builds.ensure(console, settings, node, wanted)
+
+
+if __name__ == "__main__":
+    build()

@@ -1,4 +1,4 @@
-"""What each stage runs."""
+"""The steps of `make test`, `make ci` and the single stages."""
 
 from __future__ import annotations
 
@@ -7,9 +7,9 @@ import os
 import shlex
 import subprocess
 import sys
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping
 
-from tests.tools import molecule, runtime
+from tests.tools import runtime, selection
 from tests.tools.run import CHECKOUT, Part, Step, pytest
 from tests.tools.servers import built, servers
 
@@ -18,26 +18,35 @@ LAB = [PYTHON, "-m", "lab"]
 TOOL = [PYTHON, "-m", "tests.tools.e2e"]
 SMALL = {"SIZE": "small", "LAB_APPLICATIONS": "1"}
 SMALL_INVENTORY = "--inventory=.lab/small/inventory"
-AS_A_USER = {"LAB_STRATEGY": "linear"}  # Ansible's own strategy and default settings
 # Of the integration tests: these talk to the lab's servers, and the last one stops some of them.
 WITH_ITS_DATABASE = "tests/integration/test_postgresql_partition.py"
 WITH_ITS_BROKER = "tests/integration/test_rabbitmq_modules.py"
 TALK_TO_THE_LAB = [WITH_ITS_DATABASE, WITH_ITS_BROKER]
 MANUAL = "tests/e2e/manual.py"
 STOPS_MEMBERS = "tests/integration/test_missing_member.py"
-#: The slow suite `servers`.
-LONGEST = [
-    f"tests/integration/test_{name}.py"
-    for name in ("rabbitmq_scaling", "migration", "redis_scaling", "consul_scaling", "migration_postgresql_changes")
-]
-#: The slow suite `operations`. Tests of restores, recoveries, rotations and access belong in every run instead.
-OPERATIONS = [
-    f"tests/integration/test_{name}.py"
-    for name in (
-        *("rolling_restart_edge", "rolling_upgrade", "rolling_upgrade_edge", "rolling_reboot", "drain_host", "status"),
-        *("drift_and_export", "monitoring_roles", "failover_probe", "python_environment", "bundle_actions", "tags"),
-    )
-]
+#: The end-to-end tests of `make ci`, which send a request through each layer.
+LAYERS = (
+    *("test_request.py", "test_access.py", "test_applications.py", "test_clients.py", "test_firewall.py"),
+    *("test_log_shipper.py", "test_memory.py", "test_model_api.py", "test_status_page.py", "test_usage.py"),
+    "test_pgbackrest.py::test_a_change_reaches_the_archive",
+)
+REMOVE_LAB = Step("remove the lab", [*LAB, "down"])
+NEW_HOSTS = Step("new hosts", [*LAB, "hosts"], needs=[REMOVE_LAB.name], show=True)
+CONVERGE = Step("converge", [*LAB, "up"], needs=[NEW_HOSTS.name], show=True)
+CURL = Step("the printed curl command works", [*TOOL, "curl"], needs=[CONVERGE.name])
+SECOND_RUN = Step("second run changes nothing", [*TOOL, "again"], needs=[CONVERGE.name])
+BINARIES = Step("Consul, Fabio and Envoy", [PYTHON, "-m", "tests.tools.servers"])
+RUNTIME_VENV = Step("the runtime's virtual environment", [PYTHON, "-m", "tests.tools.runtime", "venv"])
+ANSIBLE_LINT = Step(
+    "ansible-lint", [PYTHON, "-m", "tests.tools.ansible_lint", "--offline", "--profile", "production", "--nocolor"]
+)
+MKDOCS = Step("mkdocs", ["mkdocs", "build", "--strict"])
+SANITY = Step("ansible-test sanity", [PYTHON, "-m", "tests.tools.sanity"])
+NEWEST = Step("with the newest Ansible", [PYTHON, "-m", "tests.tools.newest"])
+TYPES = (
+    Step("types of the runtime", [str(runtime.PYTHON), "-m", "mypy", "--config-file", "runtime/pyproject.toml"]),
+    Step("types of other new source", [PYTHON, "-m", "tests.tools.typecheck"]),
+)
 
 
 def tracked(*patterns: str) -> list[str]:
@@ -71,296 +80,131 @@ def lint_quickly() -> list[Step]:
         Step("ruff format", ["ruff", "format", "--check", "."]),
         Step("shellcheck", ["shellcheck", *shell_files()]),
         Step("changelog", ["antsibull-changelog", "lint-changelog-yaml", "--strict", "changelogs/changelog.yaml"]),
-        Step("mkdocs", ["mkdocs", "build", "--strict"]),
         Step("yamllint", ["yamllint", "--strict", "."]),
     ]
 
 
-def lint_ansible() -> list[Step]:
-    return [
-        Step(
-            "ansible-lint",
-            [PYTHON, "-m", "tests.tools.ansible_lint", "--offline", "--profile", "production", "--nocolor"],
-        )
-    ]
-
-
-def lint() -> list[Step]:
-    return [*lint_quickly(), *lint_ansible()]
-
-
-def quality() -> list[Step]:
-    return [pytest("the project's own rules", "tests/quality", *extra())]
-
-
-def unit() -> list[Step]:
-    return [pytest("unit tests", "-n", "2", "tests/unit", *extra())]
-
-
-def newest() -> list[Step]:
-    return [Step("with the newest Ansible", [PYTHON, "-m", "tests.tools.newest"])]
-
-
-def sanity() -> list[Step]:
-    return [Step("ansible-test sanity", [PYTHON, "-m", "tests.tools.sanity"])]
-
-
-def e2e() -> list[Step]:
-    return [*platform_hosts(), *platform_sound(), *services(), *outages()]
-
-
-def with_environment(environment: Mapping[str, str], steps: Sequence[Step]) -> list[Step]:
+def with_environment(environment: Mapping[str, str], *steps: Step) -> list[Step]:
     return [dataclasses.replace(step, environment={**environment, **step.environment}) for step in steps]
 
 
-def platform_hosts() -> list[Step]:
+def low_priority(*steps: Step) -> list[Step]:
+    """For steps without timeouts, which can use the CPU time that other steps leave."""
+    return [dataclasses.replace(step, argv=["nice", "-n", "19", *step.argv]) for step in steps]
+
+
+def marked(marker: str, *folders: str) -> list[str]:
+    return ["-m", marker, *selection.files(marker, *folders), *extra()]
+
+
+def loopback_tests(marker: str, *folders: str) -> Step:
+    """These tests mostly wait for servers, so there are more workers than cores."""
+    return pytest("the collection on loopback", "-n", "4", *marked(marker, *folders), environment=servers())
+
+
+def runtime_tests(*arguments: str, consul: bool = True) -> Step:
+    environment = built("consul") if consul else {}
+    python, needs = str(runtime.PYTHON), [RUNTIME_VENV.name]
+    return pytest("the runtime's tests", *arguments, python=python, needs=needs, environment=environment)
+
+
+def on_lab(name: str, *arguments: str) -> Step:
+    """Tests on the installed three-host lab."""
+    arguments = (*arguments, SMALL_INVENTORY, *extra())
+    return pytest(name, *arguments, environment=SMALL, needs=[CONVERGE.name], show="-s" in arguments)
+
+
+def under_load(name: str, keywords: str) -> Step:
+    return on_lab(name, "-s", "tests/e2e/under_load.py", "-k", keywords)
+
+
+def requests() -> list[Step]:
+    tests = [f"tests/e2e/{name}" for name in LAYERS]
     return [
-        Step("remove an earlier lab", [*LAB, "down"], SMALL, show=True),
-        Step("new hosts", [*LAB, "hosts"], SMALL, needs=["remove an earlier lab"], show=True),
+        *with_environment(SMALL, CURL),
+        on_lab("the API reference's examples", MANUAL, "-k", "api.md"),
+        on_lab("a request for each layer", "-n", "3", "-m", "not disruptive", "-k", "not by_grpc", *tests),
     ]
 
 
-def platform_sound() -> list[Step]:
-    """Installs the three-host platform as `make lab` does, and stops no service."""
-    tests = ("tests/e2e", SMALL_INVENTORY, *extra())
-    steps = [
-        Step("converge", [*LAB, "up"], needs=["new hosts"], show=True),
-        Step("the printed curl command works", [*TOOL, "curl"], needs=["converge"]),
-        pytest("the API reference's examples", MANUAL, "-k", "api.md", needs=["converge"]),
-        Step("second run changes nothing", [*TOOL, "again"], needs=["converge"]),
-        pytest("the lab from end to end", "-n", "3", "-m", "not disruptive", *tests, needs=["converge"]),
-    ]
-    return with_environment(SMALL, steps)
-
-
-def under_load(name: str, selection: str) -> Step:
-    arguments = ("-s", "tests/e2e/under_load.py", SMALL_INVENTORY, "-k", selection)
-    return pytest(name, *arguments, environment=SMALL, needs=["converge"], show=True)
-
-
-def services() -> list[Step]:
-    arguments = ("-m", "disruptive", "tests/e2e", SMALL_INVENTORY, *extra())
-    return [pytest("tests that stop a service", *arguments, environment=SMALL, needs=["converge"])]
-
-
-def takeover() -> list[Step]:
-    return [under_load("the leader's host is killed and nothing is lost", "take_over")]
-
-
-def outages() -> list[Step]:
+def components() -> list[Step]:
     return [
+        on_lab("the lab from end to end", "-n", "3", "-m", "not disruptive", "tests/e2e"),
+        on_lab("tests that stop a service", "-m", "disruptive", "tests/e2e"),
+    ]
+
+
+def e2e() -> list[Step]:
+    return [
+        *with_environment(SMALL, REMOVE_LAB, NEW_HOSTS, CONVERGE, CURL, SECOND_RUN),
+        on_lab("the API reference's examples", MANUAL, "-k", "api.md"),
+        *components(),
         under_load("a rolling restart of Redis fails no request", "rolling_restart and redis"),
         under_load("a killed host loses nothing", "killed and leader"),
     ]
 
 
-def faults() -> list[Step]:
-    return [
-        under_load("each host, killed in turn", "killed"),
-        under_load("a rolling restart of everything fails no request", "rolling_restart and not redis"),
-        pytest(
-            "a second controller is rejected", "tests/e2e/second_controller.py", SMALL_INVENTORY, needs=["converge"]
-        ),
-        under_load("a CA rotation fails no request", "ca_rotation"),
-    ]
-
-
-def applications() -> list[Step]:
-    named = {"application_faults": "applications under faults", "application_operations": "applications on day two"}
-    return [
-        pytest(name, "-s", f"tests/e2e/{file}.py", SMALL_INVENTORY, environment=SMALL, needs=["converge"], show=True)
-        for file, name in named.items()
-    ]
-
-
-def disasters() -> list[Step]:
-    arguments = ("-s", "tests/e2e/disasters.py", SMALL_INVENTORY)
-    return [pytest("cold starts and a lost quorum", *arguments, environment=SMALL, needs=["converge"], show=True)]
-
-
-def growth() -> list[Step]:
-    return [under_load("growth to five hosts", "growth")]
-
-
-def manual() -> list[Step]:
-    arguments = ("-s", MANUAL, "-k", "not api.md")
-    return [pytest("the manual's examples", *arguments, environment=SMALL, needs=["converge"])]
-
-
-def trial() -> list[Step]:
-    steps = [
-        Step("new host", [*LAB, "hosts"], show=True),
-        Step("check on a fresh host", [*TOOL, "fresh"], needs=["new host"]),
-        Step("converge", [*LAB, "up"], AS_A_USER, needs=["new host"], show=True),
-        Step("the printed curl command works", [*TOOL, "curl"], needs=["converge"]),
-        Step("second run changes nothing", [*TOOL, "again"], needs=["converge"]),
-    ]
-    return with_environment({"SIZE": "trial"}, steps)
-
-
-def clusters(suites: Collection[str] = ("clusters", "failover")) -> list[Step]:
-    """The four clusters on hosts of their own. Two suites share the install."""
-    made, inventory = ["converge"], "--inventory=inventories/lab"
-    checks = [
-        Step("second run changes nothing", [*TOOL, "again"], needs=made),
-        Step("check on the converged lab", [*TOOL, "check"], needs=made),
-        Step("an upgrade finds nothing due", [*TOOL, "upgrade"], needs=made),
-        pytest("the lab from end to end", "-n", "3", "tests/e2e", inventory, *extra(), needs=made),
-        Step("status", [*LAB, "status"], needs=made, show=True),
-    ]
-    failures = [
-        Step("a killed leader loses nothing", failover("failover.yml"), needs=made),
-        pytest("destroyed data comes back", "tests/e2e/restore.py", inventory, needs=made),
-        Step("two more hosts", [*LAB, "hosts"], {"LAB_MORE_HOSTS": "tests/e2e/grown.yml"}, needs=made, show=True),
-        Step("scaling out and in loses nothing", failover("scaling.yml"), needs=["two more hosts"]),
-    ]
-    checked = "clusters" in suites
-    steps = [
-        Step("remove earlier hosts", [*TOOL, "end"]),
-        Step("new hosts", [*LAB, "hosts"], needs=["remove earlier hosts"], show=True),
-        *([Step("check on fresh hosts", [*TOOL, "fresh"], needs=["new hosts"])] if checked else []),
-        Step("converge", [*LAB, "up"], needs=["new hosts"], show=True),
-        *(checks if checked else []),
-        *(failures if "failover" in suites else []),
-        *([pytest("a missing member is named", STOPS_MEMBERS, needs=made)] if checked else []),
-    ]
-    return with_environment({"SIZE": "full", "LAB_MORE_HOSTS": ""}, steps)
-
-
-def upgrade() -> list[Step]:
-    return [
-        Step("remove the lab", [*LAB, "down"]),
-        pytest("from the released commit", "-s", "tests/e2e/upgrade.py", needs=["remove the lab"], show=True),
-    ]
-
-
-def virtual_machine() -> list[Step]:
-    return [pytest("the roles on a virtual machine", "-s", "tests/e2e/virtual_machine.py", show=True)]
-
-
-def no_hosts() -> list[Step]:
-    return [Step("remove the lab's hosts", [*TOOL, "end"])]
-
-
-def runtime_stage() -> list[Step]:
-    """The package for the agent hosts, in a virtual environment of its own: Ansible's dependencies aren't its."""
-    python, made = str(runtime.PYTHON), "its virtual environment"
-    return [
-        Step(made, [PYTHON, "-m", "tests.tools.runtime", "venv"]),
-        Step("types", [python, "-m", "mypy", "--config-file", "runtime/pyproject.toml"], needs=[made]),
-        Step("types of other new source", [PYTHON, "-m", "tests.tools.typecheck"], needs=[made]),
-        Step(
-            "tests and wheel",
-            [python, "-m", "pytest", "--quiet", "--durations=5", "runtime/tests", *extra()],
-            needs=[made],
-            environment=built("consul"),
-        ),
-    ]
-
-
-def failover(tests: str) -> list[str]:
-    return ["ansible-playbook", "-i", "inventories/lab", "playbooks/failover_test.yml", "-e", f"@tests/e2e/{tests}"]
-
-
-def integration() -> list[Step]:
-    return [pytest("modules against real servers", "-n", "3", "tests/integration", *extra(), environment=servers())]
-
-
-def integration_database() -> list[Step]:
-    return [pytest("modules against the lab's PostgreSQL", WITH_ITS_DATABASE, *extra(), environment=servers("small"))]
-
-
-def integration_broker() -> list[Step]:
-    return [pytest("modules against the lab's RabbitMQ", WITH_ITS_BROKER, *extra(), environment=servers("small"))]
-
-
-def integration_alone() -> list[Step]:
-    others = [f"--ignore={path}" for path in (*TALK_TO_THE_LAB, STOPS_MEMBERS, *LONGEST, *OPERATIONS)]
-    return [
-        pytest("modules against own servers", "-n", "4", "tests/integration", *others, *extra(), environment=servers())
-    ]
-
-
-def integration_longest() -> list[Step]:
-    return [pytest("scaling and migrations with own servers", "-n", "3", *LONGEST, *extra(), environment=servers())]
-
-
-def integration_operations() -> list[Step]:
-    return [pytest("routine operations", "-n", "3", *OPERATIONS, *extra(), environment=servers())]
-
-
-def molecule_stage(ci: bool = False) -> list[Step]:
-    return [
-        Step(
-            f"{run.scenario} on Debian {run.debian}",
-            [PYTHON, "-m", "tests.tools.molecule", run.scenario, run.debian],
-        )
-        for run in molecule.selection(ci)
-    ]
-
-
 STAGES: dict[str, Callable[[], list[Step]]] = {
-    "lint": lint,
-    "quality": quality,
-    "unit": unit,
-    "newest": newest,
-    "sanity": sanity,
-    "runtime": runtime_stage,
+    "lint": lambda: [*lint_quickly(), MKDOCS, ANSIBLE_LINT],
+    "quality": lambda: [pytest("the project's own rules", "tests/quality", *extra())],
+    "unit": lambda: [pytest("unit tests", "-n", "2", "tests/unit", *extra())],
+    "newest": lambda: [NEWEST],
+    "sanity": lambda: [SANITY],
+    "runtime": lambda: [RUNTIME_VENV, *TYPES, runtime_tests("runtime/tests", *extra())],
     "e2e": e2e,
-    "clusters": clusters,
-    "trial": trial,
-    "integration": integration,
-    "molecule": molecule_stage,
+    "integration": lambda: [
+        pytest("modules against real servers", "-n", "3", "tests/integration", *extra(), environment=servers())
+    ],
 }
-HOSTS_ARE_UP = "e2e: new hosts"  # and with them the images and third-party files that others use
-CONVERGED = "e2e: converge"
-# The last run that must find nothing to change. RabbitMQ's tests make for a while what site.yml would change.
-UNCHANGED = "e2e: second run changes nothing"
-TALKED = "integration: modules against the lab's RabbitMQ"
-NEWEST = "newest: with the newest Ansible"
-REMOVED = "e2e: remove the lab's hosts"
 
 
-def lanes(suites: Collection[str]) -> list[list[Part]]:
-    """Of `make test`: what fails quickest and most often comes first. The first lane has the lab and is the longest; the others fill its waits.
-
-    Only one platform runs at a time: two on two cores cause timeouts, and are no faster.
-    """
-    variants, large = "variants" in suites, {"clusters", "failover"} & set(suites)
-    with_servers = "servers" in suites
-    local_tests = ["integration: modules against own servers", "runtime: tests and wheel"]
+def quick_lanes() -> list[list[Part]]:
+    """The lanes of `make test`."""
+    arguments = ("-n", "2", "--dist", "loadfile", *marked("quick", "tests/quality", "tests/unit"))
     return [
+        [Part("quick", lambda: [pytest("unit tests and the project's rules", *arguments)])],
         [
             Part("lint", lint_quickly),
-            Part("e2e", platform_hosts),
-            Part("e2e", platform_sound, after=local_tests),
-            *([Part("e2e", list, after=[TALKED])] if with_servers else []),  # only waits for the second lane
-            *([Part("e2e", services)] if "services" in suites else []),
-            *([Part("e2e", outages)] if "outages" in suites else []),
-            *([Part("e2e", manual)] if "manual" in suites else []),
-            *([Part("e2e", faults)] if "faults" in suites else []),
-            *([Part("e2e", applications)] if "applications" in suites else []),
-            *([Part("e2e", disasters)] if "disasters" in suites else []),
-            *([Part("e2e", growth)] if "growth" in suites else []),
-            Part("e2e", takeover),
-            Part("e2e", no_hosts),
-            *([Part("integration", integration_longest)] if with_servers else []),
-            *([Part("integration", integration_operations)] if "operations" in suites else []),
-            *([Part("molecule", lambda: molecule_stage(ci=True))] if variants else []),
-            *([Part("trial", trial), Part("trial", no_hosts)] if "trial" in suites else []),
-            *([Part("clusters", lambda: clusters(large)), Part("clusters", no_hosts)] if large else []),
-            *([Part("upgrade", upgrade, after=[NEWEST] if variants else [])] if "upgrade" in suites else []),
-            *([Part("e2e", virtual_machine)] if "vm" in suites else []),
+            Part("quick", lambda: [RUNTIME_VENV, runtime_tests(*marked("quick", "runtime/tests"), consul=False)]),
+        ],
+    ]
+
+
+def ci_lanes(only: Collection[str] = ()) -> list[list[Part]]:
+    """The lanes of `make ci`, or of some of its stages. An idle platform uses CPU time, so the local tests come first."""
+    test = Step("make test without privileges", [PYTHON, "-m", "tests.tools.unprivileged", "make", "test"], show=True)
+    modules = Step("validate-modules", [*SANITY.argv, "--test", "validate-modules"])
+    tested, prepared = f"test: {test.name}", f"loopback: {RUNTIME_VENV.name}"
+    unit = pytest("slower unit tests", *marked("ci", "tests/quality", "tests/unit"))
+    loopback = ["loopback: the runtime's tests", f"loopback: {unit.name}"]
+    lanes = [
+        [
+            Part("test", lambda: [test]),
+            Part("loopback", lambda: [loopback_tests("ci", "tests/integration")], after=[prepared]),
+            Part("install", lambda: with_environment(SMALL, CONVERGE), after=["hosts: new hosts", *loopback]),
+            Part("second-run", lambda: with_environment(SMALL, SECOND_RUN)),
+            Part("requests", requests),
+            Part("takeover", lambda: [under_load("the leader's host is killed and nothing is lost", "take_over")]),
         ],
         [
-            Part("quality", quality),
-            Part("unit", unit),
-            Part("integration", integration_alone, after=[HOSTS_ARE_UP]),
-            *([Part("integration", integration_database, after=[CONVERGED])] if with_servers else []),
-            *([Part("integration", integration_broker, after=[UNCHANGED])] if with_servers else []),
-            *([Part("newest", newest, after=[REMOVED])] if variants else []),
+            Part("hosts", lambda: with_environment(SMALL, REMOVE_LAB, NEW_HOSTS)),
+            Part("loopback", lambda: [BINARIES, RUNTIME_VENV]),
+            # Different users do not share the locks on port ranges, so the loopback tests wait for `make test`.
+            Part("loopback", lambda: [runtime_tests(*marked("ci", "runtime/tests"))], after=[tested]),
         ],
-        [Part("runtime", runtime_stage, after=[HOSTS_ARE_UP])],
-        # These have no timeouts, so they can use only the CPU time that the other lanes leave.
-        [Part("lint", lint_ansible), Part("sanity", sanity)],
+        [Part("loopback", lambda: [unit], after=[tested])],
+        [Part("static", lambda: low_priority(ANSIBLE_LINT))],
+        [Part("static", lambda: [RUNTIME_VENV, *low_priority(*TYPES, MKDOCS, modules)])],
+    ]
+    known = {part.stage for lane in lanes for part in lane}
+    if unknown := sorted(set(only) - known):
+        raise SystemExit(f"ONLY={unknown[0]} is not known. Use {', '.join(sorted(known))}.")
+    wanted = only or known
+    return [
+        [
+            dataclasses.replace(part, after=[step for step in part.after if step.partition(":")[0] in wanted])
+            for part in lane
+            if part.stage in wanted
+        ]
+        for lane in lanes
     ]

@@ -1,25 +1,230 @@
-"""The slow suites, and which roles CI applies to hosts."""
+"""The suites, which hold all tests that `make ci` omits, and the roles that CI applies to hosts."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
 
+from tests.tools import dependencies, molecule, stages
+from tests.tools.molecule_hosts import RELEASES
+from tests.tools.run import Step, pytest
+from tests.tools.servers import servers
+from tests.tools.stages import CONVERGE, LAB, NEW_HOSTS, PYTHON, REMOVE_LAB, TOOL, on_lab, under_load, with_environment
+
+
+@dataclass(frozen=True)
+class Suite:
+    about: str
+    sources: Sequence[str]  # git pathspecs; `make test-due` runs the suite if one of their files changed
+    setup: Sequence[Step]
+    steps: Callable[[], Sequence[Step]]
+    packages: Sequence[str] = dependencies.LAB
+
+
+COLLECTION = ("roles", "playbooks", "plugins", "meta", "site.yml", "requirements.txt")
+RUNTIME = ("runtime/src", "runtime/requirements*")
+HOSTS = (*COLLECTION, "lab", "inventories", "tests/e2e", ":!*migrat*")
+PLATFORM = (*HOSTS, *RUNTIME)
+
+TOPOLOGY = {"SIZE": "full", "LAB_MORE_HOSTS": "tests/e2e/topology_hosts.yml"}
+CLUSTERS = "--inventory=inventories/lab"
+BUCKET = {"SIZE": "small", "LAB_BUCKET": "1"}
+CHECK_NEW_HOSTS = Step("check mode on new hosts", [*TOOL, "fresh"], needs=[NEW_HOSTS.name])
+
+LOOPBACK = [stages.BINARIES, stages.RUNTIME_VENV]
+THREE_HOSTS = [REMOVE_LAB, *with_environment(stages.SMALL, NEW_HOSTS, CONVERGE)]
+SEPARATE_HOSTS = [REMOVE_LAB, *with_environment(TOPOLOGY, NEW_HOSTS, CHECK_NEW_HOSTS, CONVERGE)]
+
+
+def named_files(*names: str) -> list[Step]:
+    return [on_lab(name.replace("_", " "), "-s", f"tests/e2e/{name}.py") for name in names]
+
+
+def program(name: str, *arguments: str) -> Step:
+    return Step(" ".join((name, *arguments)), [PYTHON, "-m", f"tests.e2e.{name}", *arguments], show=True)
+
+
+def play(name: str, *arguments: str, needs: Sequence[str] = ()) -> Step:
+    return Step(name, ["ansible-playbook", *arguments], needs=needs)
+
+
+def topology() -> list[Step]:
+    return with_environment(
+        TOPOLOGY,
+        stages.SECOND_RUN,
+        Step("check mode on the installed lab", [*TOOL, "check"]),
+        Step("an upgrade changes nothing", [*TOOL, "upgrade"]),
+        pytest("the lab from end to end", "-n", "3", "tests/e2e", "--inventory=.lab/inventory", *stages.extra()),
+        pytest("quorum and mirrored queues", stages.WITH_ITS_BROKER, environment=servers("full")),
+        Step("status", [*LAB, "status"], show=True),
+        pytest("a missing member is named", stages.STOPS_MEMBERS),
+    )
+
+
+def topology_faults() -> list[Step]:
+    failover = (CLUSTERS, "playbooks/failover_test.yml", "-e")
+    grown = {"LAB_MORE_HOSTS": f"{TOPOLOGY['LAB_MORE_HOSTS']},tests/e2e/grown.yml"}
+    return with_environment(
+        TOPOLOGY,
+        play("a killed leader loses nothing", *failover, "@tests/e2e/failover.yml"),
+        pytest("Redis and RabbitMQ are restored", "tests/e2e/restore.py", CLUSTERS),
+        play("PostgreSQL is restored", CLUSTERS, "tests/e2e/restore_postgresql.yml"),
+        pytest("a rolling reboot", "tests/e2e/reboot.py", CLUSTERS),
+        Step("two more hosts", [*LAB, "hosts"], grown, show=True),
+        play("scaling out and in loses nothing", *failover, "@tests/e2e/scaling.yml", needs=["two more hosts"]),
+    )
+
+
+def interruptions() -> list[Step]:
+    inventory = "--inventory=.lab/inventory"
+    layers = [f"playbooks/{name}.yml" for name in ("base", "discovery", "messaging", "cache", "database")]
+    return [
+        *with_environment(
+            {"SIZE": "full", "LAB_MORE_HOSTS": "tests/e2e/platform_hosts.yml,tests/e2e/registry_hosts.yml"},
+            NEW_HOSTS,
+            play("install the clusters", inventory, *layers, needs=[NEW_HOSTS.name]),
+            program("interrupted"),
+            play("a backup host is lost", inventory, "tests/e2e/backup_host_dies.yml", needs=["install the clusters"]),
+        ),
+        *with_environment(
+            {"SIZE": "full", "LAB_MORE_HOSTS": ""}, program("installation", "killed"), program("installation", "airgap")
+        ),
+    ]
+
+
+#: In running order. Among the suites that share a lab, those that change the lab most come last.
 SUITES = {
-    "applications": "the sample applications through a rolling update, killed hosts, a drain, a build and a removal",
-    "clusters": "17 hosts with the six-node Redis Cluster: the install, check mode, a second run, end-to-end tests",
-    "disasters": "three cold starts under load, and the recovery from two destroyed hosts",
-    "failover": "the same 17 hosts: killed leaders, restores, scaling",
-    "faults": "each host killed in turn under load, a rolling restart of every component, and a CA rotation",
-    "growth": "growth from 3 to 5 hosts under load",
-    "manual": "the tutorial and the manual's other shell examples, on the three-host lab",
-    "operations": "the loopback tests of restarts, upgrades, reboots, status, drift, monitoring and bundles",
-    "outages": "a rolling restart of Redis and a killed host, under load",
-    "servers": "the longest integration tests: modules with the lab's servers, scaling of the clusters, and migrations",
-    "services": "the end-to-end tests that stop or add a service on the three-host lab",
-    "trial": "the one-host trial, with Ansible's own strategy and default settings",
-    "upgrade": "an upgrade from the released commit under load",
-    "variants": "three Molecule scenarios, and the newest Ansible",
-    "vm": "one emulated virtual machine: kernel settings, time, AppArmor, the watchdog, a reboot and a power cut",
+    "operations": Suite(
+        "Loopback: restarts, upgrades, rotations, status, drift, bundles, the edge's roles, monitoring and alerts",
+        (*COLLECTION, *RUNTIME, "tests/integration", "tests/quality", "tests/unit", "lab", ":!*migrat*"),
+        LOOPBACK,
+        lambda: [stages.loopback_tests("operations", "tests/integration", "tests/quality", "tests/unit")],
+        (*dependencies.SERVERS, *dependencies.MONITORING, "biome", "docker-registry", "skopeo"),
+    ),
+    "stores": Suite(
+        "Loopback: scaling, backups, recovery and migration of the data stores",
+        (*COLLECTION, "tests/integration"),
+        LOOPBACK,
+        lambda: [stages.loopback_tests("stores", "tests/integration")],
+        (*dependencies.SERVERS, "knot"),
+    ),
+    "runtime": Suite(
+        "Loopback: the processes of the agent, the workers, the autoscaler and the Redis copier; agent frameworks",
+        ("runtime", "roles/rabbitmq", "roles/redis*", "plugins/*redis*", "tests/integration/*_server*.py"),
+        LOOPBACK,
+        lambda: [stages.runtime_tests(*stages.marked("runtime", "runtime/tests"))],
+        dependencies.SERVERS,
+    ),
+    "compatibility": Suite(
+        "All checks of `ansible-test sanity`, and the newest Ansible",
+        (*COLLECTION, "tests/newest.txt"),
+        [],
+        lambda: [stages.SANITY, stages.NEWEST],
+    ),
+    "components": Suite(
+        "Three hosts: all end-to-end tests, the modules against the lab's servers, and a second controller",
+        (*PLATFORM, *stages.TALK_TO_THE_LAB),
+        THREE_HOSTS,
+        lambda: [
+            *stages.components(),
+            pytest("modules against the lab's servers", *stages.TALK_TO_THE_LAB, environment=servers("small")),
+            *named_files("second_controller"),
+        ],
+        (*dependencies.LAB, "chromium", "postgresql", "python3-psycopg2"),
+    ),
+    "manual": Suite(
+        "Three hosts: the manual's shell examples, and ten model clients, which need Node.js 20 or newer",
+        (*PLATFORM, "docs", "README.md"),
+        THREE_HOSTS,
+        lambda: [*named_files("manual"), program("model_clients")],
+    ),
+    "restarts": Suite(
+        "Three hosts under load: each host is killed, every component restarts, and the CA is rotated",
+        PLATFORM,
+        THREE_HOSTS,
+        lambda: [
+            under_load("each host, killed in turn", "killed"),
+            under_load("rolling restarts and rotations fail no request", "not (killed or growth or take_over)"),
+        ],
+    ),
+    "applications": Suite(
+        "Three hosts: the sample applications through an update, killed hosts, a drain, a build and a removal",
+        PLATFORM,
+        THREE_HOSTS,
+        lambda: named_files("application_faults", "application_operations"),
+    ),
+    "disasters": Suite(
+        "Three hosts under load: cold starts, and the recovery from two destroyed hosts",
+        PLATFORM,
+        THREE_HOSTS,
+        lambda: named_files("disasters"),
+    ),
+    "growth": Suite(
+        "Three hosts under load: scaling out to five hosts",
+        PLATFORM,
+        THREE_HOSTS,
+        lambda: [under_load("growth to five hosts", "growth")],
+    ),
+    "drills": Suite(
+        "Three hosts and a bucket: the restore drill, a rebuild, Neo4j's failover, power failures and a full disk",
+        PLATFORM,
+        [REMOVE_LAB, *with_environment(BUCKET, NEW_HOSTS, CONVERGE)],
+        lambda: [
+            pytest(name, "-sx", f"tests/e2e/{name}.py", stages.SMALL_INVENTORY, environment=BUCKET, show=True)
+            for name in ("offsite", "graph_failover", "power_faults")
+        ],
+        (*dependencies.LAB, "restic", "seaweedfs"),
+    ),
+    "topology": Suite(
+        "19 hosts: three Consul servers, quorum and mirrored queues, six Redis nodes, replicated PostgreSQL and a gateway pair",
+        (*HOSTS, stages.WITH_ITS_BROKER, stages.STOPS_MEMBERS),
+        SEPARATE_HOSTS,
+        topology,
+    ),
+    "topology-faults": Suite(
+        "The same 19 hosts: killed leaders, restores, reboots and the scaling of Redis",
+        HOSTS,
+        SEPARATE_HOSTS,
+        topology_faults,
+    ),
+    "trial": Suite(
+        "One host: check mode, the installation with Ansible's default settings, and a second run",
+        PLATFORM,
+        [REMOVE_LAB],
+        lambda: with_environment(
+            {"SIZE": "trial"},
+            *(NEW_HOSTS, CHECK_NEW_HOSTS, *with_environment({"LAB_STRATEGY": "linear"}, CONVERGE)),
+            *(stages.CURL, stages.SECOND_RUN),
+        ),
+    ),
+    "upgrade": Suite(
+        "An upgrade from each released commit under load",
+        PLATFORM,
+        [REMOVE_LAB],
+        lambda: [pytest("from the released commit", "-s", "tests/e2e/upgrade.py", show=True)],
+    ),
+    "interruptions": Suite(
+        "Separate hosts: installations that are interrupted, killed or offline, and a lost backup host",
+        PLATFORM,
+        [REMOVE_LAB],
+        interruptions,
+    ),
+    "vm": Suite(
+        "One emulated machine: kernel settings, time, AppArmor, the firewall, the watchdog, a reboot and a power cut",
+        HOSTS,
+        [],
+        lambda: [pytest("the roles on a virtual machine", "-s", "tests/e2e/virtual_machine.py", show=True)],
+    ),
+}
+#: Other names that SUITE accepts.
+ALIASES = {
+    "clusters": ["topology"],
+    "failover": ["topology-faults"],
+    "faults": ["restarts"],
+    "outages": ["restarts"],
+    "servers": ["stores", "components"],
+    "services": ["components"],
+    "none": [],
 }
 #: Applied to the three-host lab. Its second run of site fails if one of them is missing from the output.
 EVERY_RUN = frozenset(
@@ -38,13 +243,13 @@ NO_SERVER = (
 #: Roles that CI doesn't apply, and where they are tested.
 NEVER = {
     "chroma": FULL_LAB,
-    "envoy": "lab only: `make test SUITE=variants`",
-    "llama_server": "lab only: `make test SUITE=services`",
-    "failover": "lab only: `make test SUITE=failover`",
+    "envoy": "lab only: `make molecule`",
+    "llama_server": "lab only: `make test SUITE=components`",
+    "failover": "lab only: `make test SUITE=topology-faults`",
     "flower": "lab only: `make molecule`",
     "jaeger": FULL_LAB,
     "neo4j": FULL_LAB,
-    "offsite": "lab only: `make lab LAB_BUCKET=1`",
+    "offsite": "lab only: `make test SUITE=drills`",
     "otel_collector": FULL_LAB,
     "redis_copier": "lab only: `make migration-demo`",
     "victoriametrics": FULL_LAB,
@@ -54,18 +259,39 @@ NEVER = {
 }
 
 
-def chosen(environment: Mapping[str, str]) -> list[str]:
-    """The suites that SUITE names."""
-    wanted = environment.get("SUITE", "")
-    if wanted in ("", "none"):
-        return []
-    if unknown := [name for name in wanted.split(",") if name not in SUITES]:
-        raise SystemExit(f"SUITE={unknown[0]} is not known. Use {', '.join(SUITES)} or none.")
-    return wanted.split(",")
+def scenario(run: molecule.Run) -> tuple[str, Suite]:
+    """A Molecule scenario on one Debian release, with the name under which its result is recorded."""
+    command = [PYTHON, "-m", "tests.tools.molecule", run.scenario, run.debian]
+    step = Step(f"{run.scenario} on Debian {run.debian}", command, show=True)
+    sources = [f"molecule/{run.scenario}", ".config/molecule", "plugins/module_utils/common"]
+    for role in molecule.roles_of(run.scenario):
+        sources += [f"roles/{role}", f"plugins/*{role}*", f"tests/e2e/test_{role}*"]
+    return f"molecule/{run.scenario}/{run.debian}", Suite(step.name, sources, [], lambda: [step])
 
 
-def roles_table() -> str:
+def scenarios(runnable: bool = True) -> dict[str, Suite]:
+    """By default, only the scenarios whose servers are available."""
+    names = [name for name in molecule.scenarios() if not (runnable and molecule.missing_variables(name))]
+    runs = (molecule.Run(name, debian) for name in names for debian in RELEASES)
+    return dict(map(scenario, runs))
+
+
+def chosen(names: str) -> dict[str, Suite]:
+    """The suites that a value of SUITE names, in running order."""
+    if not names:
+        return {}
+    known = SUITES | scenarios()
+    aliases = ALIASES | {
+        "molecule": [name for name in known if name not in SUITES],
+        "variants": ["compatibility", *(scenario(run)[0] for run in molecule.selection(True))],
+    }
+    wanted = {each for name in names.split(",") for each in aliases.get(name, [name])}
+    if unknown := sorted(wanted - set(known)):
+        raise SystemExit(f"SUITE={unknown[0]} is not known. Use {', '.join(SUITES)}, molecule or none.")
+    return {name: suite for name, suite in known.items() if name in wanted}
+
+
+def role_rows() -> list[str]:
     rows = [("CI, every run", sorted(EVERY_RUN))]
     rows += [(reason, [role for role in NEVER if NEVER[role] == reason]) for reason in dict.fromkeys(NEVER.values())]
-    lines = ["| roles | applied to a host in |", "|---|---|"]
-    return "\n".join([*lines, *(f"| {', '.join(roles)} | {when} |" for when, roles in rows)])
+    return [f"| {', '.join(roles)} | {when} |" for when, roles in rows]

@@ -42,7 +42,7 @@ def test_a_failure_ends_the_other_lane_and_shows_its_last_lines():
     said = summary(run.results, 1)
     assert "Last lines of a: fails:" in said
     assert "the reason" in said
-    assert said.endswith("0 passed, 1 failed, 0 skipped")
+    assert said.endswith("\n0 passed, 1 failed")
 
 
 def test_keep_going_runs_all_the_rest():
@@ -78,3 +78,9 @@ def test_steps_that_cannot_be_made_are_a_failure():
 
     assert outcomes(run) == {"a: build the list of steps": "failed", "b: passes": "not run"}
     assert "no such file" in summary(run.results, 1)
+
+
+def test_the_tests_of_a_nested_run_are_counted():
+    run = Run()
+    assert run_stage("a", [python("nested", "print('7 passed, 0 failed')", needs=["not in this run"]), PASSES], run)
+    assert summary(run.results, 1).endswith("\n8 passed, 0 failed")

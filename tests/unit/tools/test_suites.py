@@ -1,44 +1,157 @@
-"""Which suites a run has, and what CI says about roles and skipped tests."""
+"""Where each test runs, what a suite records, and what CI reports about roles and skipped tests."""
+
+import os
+import re
+import subprocess
+from pathlib import Path
 
 import pytest
 
 from tests.quality.project import CHECKOUT, roles
-from tests.tools import skips, stages, suites, typecheck
+from tests.tools import __main__ as targets
+from tests.tools import dependencies, results, selection, skips, stages, suites, typecheck, unprivileged
+from tests.tools import run as runner
+from tests.tools.run import Run, Step
+
+RELEASED = (
+    "applications clusters disasters failover faults growth manual outages servers services trial upgrade variants"
+)
+PASSES, FAILS = Step("passes", ["true"]), Step("fails", ["false"])
+
+
+@pytest.fixture(autouse=True)
+def no_machine(monkeypatch):
+    """Nothing is downloaded or installed, and the options of the surrounding run do not apply."""
+    monkeypatch.setattr(os, "environ", {"PATH": os.environ["PATH"]})
+    for module, name in ((stages, "servers"), (stages, "built"), (suites, "servers"), (dependencies, "install")):
+        monkeypatch.setattr(module, name, lambda *_: {})
 
 
 def test_each_role_is_in_exactly_one_row_of_the_table():
     assert sorted([*suites.EVERY_RUN, *suites.NEVER]) == sorted(roles())
-    assert suites.roles_table() in (CHECKOUT / "docs/support-matrix.md").read_text()
 
 
 def test_suites_can_be_named():
-    assert suites.chosen({"SUITE": "growth,clusters"}) == ["growth", "clusters"]
-    assert suites.chosen({"SUITE": "none"}) == suites.chosen({}) == []
+    assert list(suites.chosen("clusters,growth,topology")) == ["growth", "topology"]
+    assert suites.chosen(RELEASED.replace(" ", ","))
+    assert suites.chosen("none") == suites.chosen("") == {}
     with pytest.raises(SystemExit, match="SUITE=fast is not known"):
-        suites.chosen({"SUITE": "fast"})
+        suites.chosen("fast")
 
 
-@pytest.mark.parametrize("chosen", [[], *([name] for name in suites.SUITES), list(suites.SUITES)], ids=str)
-def test_no_lane_waits_for_a_step_that_the_run_lacks(monkeypatch, chosen):
-    monkeypatch.setattr(stages, "servers", lambda *_size: {})
-    monkeypatch.setattr(stages, "built", lambda *_names: {})
-    parts = [part for lane in stages.lanes(chosen) for part in lane]
+@pytest.mark.parametrize("only", [[], ["loopback"], ["install", "requests"], ["hosts", "install"]], ids=str)
+def test_no_lane_waits_for_a_step_that_the_run_lacks(only):
+    parts = [part for lane in stages.ci_lanes(only) for part in lane]
     names = [f"{part.stage}: {step.name}" for part in parts for step in part.steps()]
     assert len(names) == len(set(names))
     assert {name for part in parts for name in part.after} <= set(names)
+    assert not only or {part.stage for part in parts} == set(only)
 
 
-def test_the_suites_run_every_step_of_the_lab(monkeypatch):
-    monkeypatch.setattr(stages, "servers", lambda *_size: {})
-    monkeypatch.setattr(stages, "built", lambda *_names: {})
-    runs = [
-        {step.name for lane in stages.lanes([suite]) for part in lane for step in part.steps()}
-        for suite in suites.SUITES
+def test_every_test_file_runs_in_make_test_in_ci_or_in_a_suite():
+    parts = [part for lane in (*stages.quick_lanes(), *stages.ci_lanes()) for part in lane]
+    commands = [set(step.argv) for each in (*parts, *suites.SUITES.values()) for step in each.steps()]
+    omitted = []
+    for path in stages.tracked("*.py"):
+        text, names = (CHECKOUT / path).read_text(), {path}
+        is_program = re.fullmatch(r"tests/e2e/\w+(/__main__)?\.py", path) and '__name__ == "__main__"' in text
+        if is_program:
+            names.add(path.removesuffix(".py").removesuffix("/__main__").replace("/", "."))
+        elif "tests/" not in path or not re.search(r"(?m)^ *(async )?def test_", text):
+            continue
+        if path.startswith("tests/e2e/test_"):
+            names.add("tests/e2e")
+        tests = ["", *(name for _, name in selection.entries_of(path))]
+        markers = {selection.marker_of(path, test, demanding=more) for test in tests for more in (False, True)}
+        omitted += [
+            (path, marker)
+            for marker in markers
+            if not any(names & command and (marker == "lab" or marker in command) for command in commands)
+        ]
+    assert omitted == []
+
+
+def test_every_entry_of_the_table_names_a_test():
+    paths = stages.tracked("*/test_*.py")
+    stale = [
+        entry
+        for _, folder, entries in selection.TABLE
+        for entry in entries.split()
+        if not any(
+            selection.matches(path, folder, entry) and entry.partition(":")[2] in (CHECKOUT / path).read_text()
+            for path in paths
+        )
     ]
-    steps = [*stages.e2e(), *stages.integration_database(), *stages.integration_broker()]
-    steps += [*stages.integration_longest(), *stages.integration_operations()]
-    assert {step.name for step in steps} <= set().union(*runs)
-    assert all({"converge", "second run changes nothing", "the lab from end to end"} <= run for run in runs)
+    assert stale == []
+
+
+@pytest.fixture
+def source(tmp_path, monkeypatch):
+    """The only source file of a checkout without results."""
+    subprocess.run(["git", "init", "--quiet", tmp_path], check=True, env=os.environ)
+    for name, text in (("FILE", "{}"), ("PAGE", "| suite | tests | passed |\n|---|---|---|\n")):
+        (tmp_path / name).write_text(text)
+        monkeypatch.setattr(results, name, tmp_path / name)
+    for module in (results, stages, runner):
+        monkeypatch.setattr(module, "CHECKOUT", tmp_path)
+    monkeypatch.setattr(runner, "LOGS", tmp_path / "logs")
+    monkeypatch.setattr(suites, "scenarios", lambda **_: {})
+    monkeypatch.setattr(suites, "SUITES", {})
+    (tmp_path / "source").touch()
+    return tmp_path / "source"
+
+
+def add_suite(name, setup, *steps):
+    suites.SUITES[name] = suites.Suite("about", ["source"], setup, lambda: steps)
+
+
+def run_pending():
+    run = Run()
+    targets.run_target("test-due", run)
+    return [result.stage for result in run.results]
+
+
+def test_suites_share_a_setup_and_run_until_they_pass_with_the_current_sources(source):
+    setup = [PASSES]
+    add_suite("good", setup, PASSES)
+    add_suite("bad", setup, FAILS)
+    assert run_pending() == ["setup of good", "good", "bad"]
+    assert re.search(r"`good` .* in \d+ min \|\n.*`bad` .* no recorded pass", results.PAGE.read_text())
+    assert run_pending() == ["setup of bad", "bad"]
+    source.write_text("changed")
+    assert results.page() == results.PAGE.read_text()
+    assert "good" in run_pending()
+
+
+@pytest.mark.parametrize(
+    ("setup", "steps", "variables"),
+    [
+        ([FAILS], [PASSES], {}),
+        ([], [FAILS, PASSES], {}),
+        ([], [PASSES], {"ARGS": "-k one"}),
+        ([], [PASSES], {"LIST": "1"}),
+        ([], [Step("edits", ["sh", "-c", "echo changed >source"])], {}),
+    ],
+)
+def test_what_did_not_pass_completely_stays_pending(source, setup, steps, variables):
+    os.environ.update(variables)
+    add_suite("suite", setup, *steps)
+    run_pending()
+    assert results.why_pending("suite", ["source"])
+
+
+def test_the_unprivileged_user_gets_copies_of_private_registry_settings(tmp_path):
+    home, shared = tmp_path / "home", tmp_path / "shared"
+    shared.mkdir()
+    home.mkdir(mode=0o700)
+    (home / ".pip").mkdir()
+    (home / "ca.crt").write_text("certificate")
+    (home / ".pip/pip.conf").write_text(f"[global]\ncert = {home}/ca.crt\n")
+    own = {"HOME": str(home), "SSL_CERT_FILE": f"{home}/ca.crt", "UV_INDEX": "https://example.com", "SUITE": "vm"}
+    settings = unprivileged.registry_settings(own, shared)
+    for copy in (settings.pop("SSL_CERT_FILE"), (shared / "pip/pip.conf").read_text().split()[-1]):
+        assert Path(copy).is_relative_to(shared) and Path(copy).read_text() == "certificate"
+    assert settings == {"UV_INDEX": "https://example.com", "XDG_CONFIG_HOME": str(shared)}
 
 
 def test_only_listed_skips_are_allowed(tmp_path):
