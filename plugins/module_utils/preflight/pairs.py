@@ -60,6 +60,9 @@ NODES = {
     "celery_history_nodes": ("postgresql", "pgbouncer_port"),
     "redis_copier_nodes": ("redis", "redis_port"),
     "prometheus_alertmanagers": ("monitoring", "alertmanager_port"),
+    "otel_collector_destinations": ("tracing", "jaeger_port"),
+    "agent_tracing_urls": ("tracing", "otel_collector_port"),
+    "celery_tracing_urls": ("tracing", "otel_collector_port"),
     "prometheus_stores": ("victoriametrics", "victoriametrics_port"),
 }
 
@@ -237,6 +240,23 @@ def services(inventory: Inventory) -> list[Problem]:
     return problems
 
 
+def gateway_traces(inventory: Inventory) -> list[Problem]:
+    """Envoy finds the platform's collector by name, and has its own setting for the port."""
+    sends, listens = "envoy_gateway_traces_port", "otel_collector_port"
+    return [
+        Problem(
+            f"{sends} is {host.get(sends)}, but {listens} is {collector.get(listens)}, so spans would be lost.",
+            _where(host, collector, [sends], listens),
+            "Set both variables to the same port.",
+            (host.name,),
+        )
+        for host in inventory.members("gateways")
+        if "envoy_gateway" in host.roles and not host.get("envoy_gateway_traces_host")
+        for collector in inventory.members("tracing")
+        if _differ(host.get(sends), collector.get(listens))
+    ]
+
+
 def _list(host: Host, variable: str) -> list[Any]:
     value = host.get(variable)
     return value if isinstance(value, list) else []
@@ -361,4 +381,16 @@ def history(inventory: Inventory) -> list[Problem]:
     return problems
 
 
-RULES = (postgresql, connections, watched, gateways, nodes, services, remote_write, task_time, deliveries, history)
+RULES = (
+    postgresql,
+    connections,
+    watched,
+    gateways,
+    nodes,
+    services,
+    gateway_traces,
+    remote_write,
+    task_time,
+    deliveries,
+    history,
+)

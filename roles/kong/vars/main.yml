@@ -18,8 +18,10 @@ __kong_admin_url: "http://127.0.0.1:{{ kong_admin_port }}"
 __kong_host: "{{ '[' ~ kong_address ~ ']' if ':' in kong_address else kong_address }}"
 __kong_status_url: "http://{{ __kong_host }}:{{ kong_status_port }}"
 __kong_url: "{{ 'https' if kong_tls_enabled else 'http' }}://{{ __kong_host }}:{{ kong_port }}/"
+__kong_collector_port: "{{ hostvars[groups['tracing'] | first].otel_collector_port | default(4318) }}"
 __kong_traces_url: >-
-  {{ kong_traces_url or ('https://otel-collector.service.consul:4318/v1/traces' if kong_traces_password and groups['tracing'] | default([]) else '') }}
+  {{ kong_traces_url or ('https://otel-collector.service.consul:' ~ __kong_collector_port ~ '/v1/traces'
+                         if kong_traces_password and groups['tracing'] | default([]) else '') }}
 __kong_traces_login: SUTAZAI_TRACES_LOGIN
 __kong_secrets_file: "{{ __kong_configuration }}/secrets.env"
 __kong_rendered: >-

@@ -9,7 +9,11 @@ __otel_collector_host: "{{ '[' ~ otel_collector_address ~ ']' if ':' in otel_col
 __otel_collector_url: "https://{{ __otel_collector_host }}:{{ otel_collector_port }}/v1/traces"
 __otel_collector_ports: {spans: 4318, metrics: 8888, health: 13133} # on 127.0.0.1
 __otel_collector_jaegers: >-
-  {{ groups['tracing'] | default([]) | map('extract', hostvars, 'platform_address') | map('regex_replace', '^(.*)$', 'https://\1:16686') | list }}
+  {%- set urls = [] -%}
+  {%- for host in groups['tracing'] | default([]) | map('extract', hostvars) -%}
+  {%- set _ = urls.append('https://' ~ host.platform_address ~ ':' ~ host.jaeger_port | default(16686)) -%}
+  {%- endfor -%}
+  {{ urls }}
 
 # By its address, and not by its place in the list, as its queue's file has this name.
 __otel_collector_exporters: >-

@@ -293,6 +293,7 @@ def test_every_default_that_has_another_roles_port_is_compared():
         if re.search(r":\d{4,5}\b", str(value)) and not name.endswith("_consul_url")  # Consul's own is always the same
     }
     models = {"celery_inference_url"}  # no part of the platform
+    found |= {"otel_collector_destinations", "agent_tracing_urls", "celery_tracing_urls"}  # through private variables
     assert found - models == {*pairs.NODES, *pairs.NAMED, "keepalived_check_url"}
 
 
