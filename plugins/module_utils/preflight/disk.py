@@ -15,6 +15,8 @@ IMAGE_BUILD_MB = 1536
 METRICS_BYTES_PER_HOST_AND_DAY = 12_700_000
 #: A planning value. Badger stores a generated trace of eight spans with six attributes each in 5,600 bytes, and needs space for compaction.
 TRACE_BYTES = 10_000
+#: The rules of these roles reject a retention above this share of the file system.
+LARGEST_SHARE = {"prometheus": 0.9, "victoriametrics": 1.0}
 SETTING = "preflight_disk_required_mb"
 
 
@@ -52,7 +54,7 @@ def retention(inventory: Inventory, host: Host) -> dict[str, dict[str, Any]]:
 
 
 def shared_disks(name: str, plan: dict[str, Any], state: dict[str, Any]) -> list[Problem]:
-    """Each role checks only its own limit against the whole file system."""
+    """A warning if the roles overfill a file system together, and an error if a role would reject it later."""
     by_device: dict[tuple[int, int], dict[str, int]] = {}
     for role, store in plan.get("retention", {}).items():
         if found := state.get("file_systems", {}).get(store["directory"]):
@@ -64,7 +66,7 @@ def shared_disks(name: str, plan: dict[str, Any], state: dict[str, Any]) -> list
             + (". The figure for jaeger assumes one trace per second." if "jaeger" in roles else "."),
             f"host {name}",
             "Lower the retention of these roles, or move a data directory to another disk (docs/start/planning.md).",
-            warning=True,
+            warning=not any(roles.get(role, 0) > share * size for role, share in LARGEST_SHARE.items()),
         )
         for (_device, size), roles in by_device.items()
         if sum(roles.values()) > 0.9 * size

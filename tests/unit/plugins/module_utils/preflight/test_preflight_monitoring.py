@@ -60,11 +60,12 @@ def test_the_retention_of_all_roles_on_one_disk_is_added_up(tmp_path):
     host = Host("m", ("monitoring",), ("prometheus", "victorialogs"), values=values)
     plan = {"retention": disk.retention(Inventory({"m": host}, {}, {}), host)}
 
-    def problems(devices: tuple[int, int]) -> list:
-        found = {path: {"device": device, "size_mb": 16000} for path, device in zip(("/a", "/b"), devices, strict=True)}
+    def problems(devices: tuple[int, int], size: int = 16000) -> list:
+        found = {path: {"device": device, "size_mb": size} for path, device in zip(("/a", "/b"), devices, strict=True)}
         return disk.shared_disks("m", plan, {"file_systems": found})
 
     assert problems((1, 2)) == []
     (problem,) = problems((1, 1))
     assert "15360 MB on a file system of 16000 MB: prometheus 10240 MB, victorialogs 5120 MB" in str(problem)
+    assert problem.warning and [each.warning for each in problems((1, 2), 11000)] == [False]
     assert host_state.file_system(str(tmp_path / "not" / "yet")) == host_state.file_system(str(tmp_path))
