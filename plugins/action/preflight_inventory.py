@@ -19,7 +19,7 @@ from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import connection_loader, inventory_loader
 from ansible.release import __version__ as ansible_version
 from ansible.utils.display import Display
-from ansible_collections.sutazai.platform.plugins.module_utils.common.problems import message
+from ansible_collections.sutazai.platform.plugins.module_utils.common.problems import Problem, message
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight import applications, sources
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight import inventory as tier
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight.known import (
@@ -40,6 +40,8 @@ from ansible_collections.sutazai.platform.plugins.module_utils.preflight.model i
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight.plan import plan
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight.roles import read_roles
 from ansible_collections.sutazai.platform.plugins.plugin_utils.application_inputs import native, planned
+from ansible_collections.sutazai.platform.plugins.plugin_utils.compiled_templates import compile_once
+from ansible_collections.sutazai.platform.plugins.plugin_utils.inventory_rules import InventoryRules
 from ansible_collections.sutazai.platform.plugins.plugin_utils.problem_output import printed_once
 
 try:
@@ -70,6 +72,7 @@ class Collector:
         self.roles, self.platform_names = roles
         self.prefixes = tuple(f"{role}_" for role in {*KNOWN_ROLES, *self.roles}) + ("platform_", "preflight_")
         self.shared_defaults: dict[tuple, tuple[dict, dict]] = {}
+        self.variables: dict[str, dict] = {}
 
     def shown(self, path: str) -> str:
         relative = os.path.relpath(path, self.here)
@@ -120,8 +123,20 @@ class Collector:
             )
         return result
 
+    def examine(self) -> tuple[Inventory, list[Problem], list[Problem], int]:
+        """The inventory, its problems and warnings, and the number of rules that are left to the running roles."""
+        inventory = self.inventory()
+        problems, warnings = tier.check(inventory)
+        rules = InventoryRules(inventory, self.loader)
+        no_facts: dict[str, Any] = {}
+        for name, host in inventory.hosts.items() if not tier.blocking(inventory) else ():
+            shared = {"ansible_facts": host.facts or no_facts, "hostvars": self.hostvars, "groups": inventory.groups}
+            rules.check(host, {**self.variables[name], **shared})
+        return inventory, problems + rules.problems(problems), warnings, len(rules.deferred)
+
     def host(self, name: str, groups: tuple[str, ...]) -> Host:
         everything = {**self.hostvars.raw_get(name), "ansible_check_mode": True}  # so that no lookup creates a key
+        self.variables[name] = everything
         facts = everything.get("ansible_facts")
         templar = self.templar.copy_with_new_env(
             available_variables={"ansible_facts": {}, **everything, "hostvars": self.hostvars}
@@ -394,8 +409,9 @@ class ActionModule(ActionBase):
         roles = read_roles(
             roles_directory, functools.partial(self._loader.load_from_file, unsafe=True, trusted_as_template=True)
         )
-        inventory = Collector(self._templar, self._loader, task_vars or {}, roles).inventory()
-        problems, warnings = tier.check(inventory)
+        compile_once(constants.DEFAULT_LOCAL_TMP)  # the hosts share almost all templates
+        collector = Collector(self._templar, self._loader, task_vars or {}, roles)
+        inventory, problems, warnings, deferred = collector.examine()
         for warning in warnings:
             where = f"{warning.where}, on {', '.join(warning.hosts)}" if warning.hosts else warning.where
             display.warning(f"{warning.what} {warning.remedy} ({where})")
@@ -414,4 +430,6 @@ class ActionModule(ActionBase):
             result["plan"] = {host.name: plan(inventory, host) for host in inventory.hosts.values()}
             result["clock_skew_limit_seconds"] = inventory.setting("preflight_clock_skew_limit_seconds")
             result["msg"] = f"The inventory of {len(inventory.hosts)} hosts is valid."
+            if deferred:
+                display.display(f"Rules that need data from the hosts, and run with their roles: {deferred}")
         return result

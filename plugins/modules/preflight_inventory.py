@@ -11,6 +11,7 @@ description:
   - Validates the inventory files and the variables of all hosts. Reports all problems in one message, each with its location and the fix.
   - Runs on the controller, also in check mode, and always validates the whole inventory, regardless of C(--limit). Use it with C(run_once).
   - C(docs/start/install.md#preflight-checks) lists the settings.
+  - Evaluates the rules of each host's roles that need no facts; see M(sutazai.platform.check_rules).
 author: SutazAI platform team (@sutazai)
 attributes:
   check_mode: {support: full, description: Reads only.}

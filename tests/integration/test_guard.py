@@ -216,7 +216,7 @@ def test_a_rule_that_names_nobody_known_is_refused():
         guard_port=1,
         guard_rules=[{"path": "/", "port": 2, "users": ["x"]}],
     )
-    (message,) = errors(role, "main.yml")
+    (message,) = errors(role)
     assert "guard_rules" in message
 
 

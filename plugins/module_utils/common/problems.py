@@ -87,5 +87,7 @@ def message(problems: list[Problem], title: str, hosts_total: int = 0) -> str:
         if problem.hosts:
             everywhere = hosts_total > 1 and len(problem.hosts) == hosts_total
             where += ", on every host" if everywhere else f", on {name_list(problem.hosts)}"
-        lines += ["", f"{number:2d}. {problem.what}", f"    where:  {where}", f"    remedy: {problem.remedy}"]
+        lines += ["", f"{number:2d}. {problem.what}", f"    where:  {where}"]
+        if problem.remedy:
+            lines.append(f"    remedy: {problem.remedy}")
     return "\n".join(lines)

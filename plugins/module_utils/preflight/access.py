@@ -31,13 +31,6 @@ def _mode_problem(inventory: Inventory, host: Host) -> tuple[str, str, bool] | N
             f"Add consumers to gateway_routes, or remove {MODE}.",
             False,
         )
-    if mode == "signed" and not inventory.members("load_balancers") and KEYS not in host.raw:
-        return (
-            "The agents accept only requests that a load balancer has signed, but the group load_balancers is empty.",
-            f"Add hosts to that group. If your own load balancers sign requests, set {KEYS}. Otherwise, set "
-            f"{MODE} to gateway (docs/lookup/gateway.md#your-own-load-balancers).",
-            False,
-        )
     if mode == "gateway":
         return (
             f"{MODE} is gateway, so any client that reaches Fabio or an agent can claim any tenant.",

@@ -49,20 +49,4 @@ def trial(inventory: Inventory) -> list[Problem]:
     ]
 
 
-def strict_replication(inventory: Inventory) -> list[Problem]:
-    """Only a trial can have a single PostgreSQL member."""
-    members = inventory.members("postgresql")
-    return [
-        Problem(
-            "patroni_synchronous_mode_strict is true, but PostgreSQL has no standby: every commit would wait forever.",
-            host.where("patroni_synchronous_mode_strict"),
-            "Set it to false for a trial on one host.",
-        )
-        for host in members
-        if len(members) == 1
-        and as_boolean(host.get("patroni_synchronous_mode_strict"))
-        and as_boolean(host.get("patroni_synchronous_mode")) is not False
-    ]
-
-
-RULES = (switches, trial, strict_replication)
+RULES = (switches, trial)

@@ -47,12 +47,12 @@ RULES = (
 )
 
 
+def blocking(inventory: Inventory) -> list[Problem]:
+    """Unread files, or hosts of another platform. Most other findings would only be their consequences."""
+    return [*files.unread(inventory), *files.ignored_variables(inventory)] or topology.legacy_hosts(inventory)
+
+
 def check(inventory: Inventory) -> tuple[list[Problem], list[Problem]]:
     """All problems, then all warnings."""
-    unread = inventory.unread or inventory.ignored
-    # Without a file that wasn't read, most of what the other rules would say is its consequence.
-    rules = (files.unread, files.ignored_variables) if unread else RULES
-    # So it is with hosts that aren't the platform's.
-    rules = (topology.legacy_hosts,) if not unread and topology.legacy_hosts(inventory) else rules
-    found = merged(problem for rule in rules for problem in rule(inventory))
+    found = merged(blocking(inventory) or (problem for rule in RULES for problem in rule(inventory)))
     return [problem for problem in found if not problem.warning], [problem for problem in found if problem.warning]

@@ -129,36 +129,20 @@ def rabbitmq_nodes(inventory: Inventory) -> list[Problem]:
 
 
 def graph_database(inventory: Inventory) -> list[Problem]:
-    """Community Edition has one host, or a primary and a standby. Enterprise Edition has one host or three."""
+    """The role's own rules check the number of hosts that each edition supports."""
     hosts, where = inventory.members("neo4j"), inventory.group_where("neo4j")
     enterprise = [host for host in hosts if host.get("neo4j_edition") == "enterprise"]
-    if without := [host for host in enterprise if host.get("neo4j_licence") == "none"]:
-        what = f"neo4j_licence is none on {_names(without)}, but Neo4j Enterprise Edition requires a licence agreement."
-        return [
-            Problem(
-                what,
-                without[0].where("neo4j_licence"),
-                "Set neo4j_licence to commercial or evaluation, according to your agreement.",
-            )
-        ]
-    if (len(hosts), len(enterprise)) in ((2, 0), (3, 3)) or (len(hosts) == 1 and inventory.trial):
+    if 0 < len(enterprise) < len(hosts):
+        what = f"neo4j_edition is enterprise only on {_names(enterprise)}."
+        return [Problem(what, enterprise[0].where("neo4j_edition"), "Set neo4j_edition once, for the group neo4j.")]
+    if len(hosts) != 1 or inventory.trial:
         return []
-    if len(hosts) == 1:
-        what = f"Neo4j runs on one host ({hosts[0].name}), which is a single point of failure."
-        remedy = (
-            "Copy its backups off the host. With Community Edition, you can also add a second host to the group as a "
-            "standby (docs/lookup/optional-components.md#neo4j)."
-        )
-        return [Problem(what, where, remedy, (hosts[0].name,), warning=True)]
-    if hosts:
-        what = (
-            f"{_count(hosts, 'Neo4j host')} ({_names(hosts)}): a cluster needs exactly 3 hosts and the Enterprise "
-            "Edition."
-        )
-        return [
-            Problem(what, where, "Use 1 host in the group, 2 with Community Edition, or 3 with Enterprise Edition.")
-        ]
-    return []
+    what = f"Neo4j runs on one host ({hosts[0].name}), which is a single point of failure."
+    remedy = (
+        "Copy its backups off the host. With Community Edition, you can also add a second host to the group as a "
+        "standby (docs/lookup/optional-components.md#neo4j)."
+    )
+    return [Problem(what, where, remedy, (hosts[0].name,), warning=True)]
 
 
 def legacy_hosts(inventory: Inventory) -> list[Problem]:
@@ -251,17 +235,6 @@ def backup_hosts(inventory: Inventory) -> list[Problem]:
                 inventory.group_where("backup"),
                 "Add a host in another failure domain to the group backup. Each backup host keeps a complete copy.",
                 warning=True,
-            )
-        )
-    both = [host for host in hosts if "postgresql" in host.groups]
-    if both and len(hosts) == 1:
-        problems.append(
-            Problem(
-                "The only backup host is also a PostgreSQL member, so one disk failure would destroy both its "
-                "database and the backups.",
-                inventory.group_where("backup"),
-                "Use a backup host that isn't in the group postgresql, or add a second host to the group backup.",
-                tuple(host.name for host in both),
             )
         )
     return problems

@@ -36,20 +36,6 @@ def alone(inventory: Inventory) -> list[Problem]:
     return problems
 
 
-def balanced_gateways(inventory: Inventory) -> list[Problem]:
-    """Load balancers need somebody to balance; the variable may name hosts that aren't the inventory's."""
-    without = [host.name for host in inventory.members("load_balancers") if not host.values.get("haproxy_gateways")]
-    if not without or inventory.members("gateways"):
-        return []
-    return [
-        Problem(
-            f"The group gateways is empty, so the load balancers ({name_list(without)}) have no backends.",
-            inventory.group_where("gateways"),
-            "Add two hosts to the group gateways, or remove all hosts from load_balancers.",
-        )
-    ]
-
-
 def swarm_managers(inventory: Inventory) -> list[Problem]:
     hosts = inventory.members("swarm_managers")
     names = name_list(host.name for host in hosts)
@@ -63,15 +49,7 @@ def swarm_managers(inventory: Inventory) -> list[Problem]:
                 warning=True,
             )
         ]
-    if len(hosts) % 2 or not hosts:
-        return []
-    return [
-        Problem(
-            f"There are {len(hosts)} Swarm managers ({names}): an even number of managers adds no fault tolerance.",
-            inventory.group_where("swarm_managers"),
-            f"Use {len(hosts) + 1} or {len(hosts) - 1} hosts in the group. Other hosts can be in the group agents.",
-        )
-    ]
+    return []
 
 
 def idle_agents(inventory: Inventory) -> list[Problem]:
@@ -139,87 +117,10 @@ def address_pools(inventory: Inventory) -> list[Problem]:
     return []
 
 
-def router_ids(inventory: Inventory) -> list[Problem]:
-    """By it the members know each other's advertisements, and those of others on the network."""
-    name, taken = "keepalived_virtual_router_id", "keepalived_taken_router_ids"
-    hosts = [host for host in inventory.members("load_balancers") if str(host.get(name)).isdigit()]
-    ids = {host.name: int(host.get(name)) for host in hosts}
-    problems = []
-    if len(set(ids.values())) > 1:
-        shown = name_list(f"{host} has {number}" for host, number in ids.items())
-        problems.append(
-            Problem(
-                f"{name} differs between the load balancers ({shown}), so each would claim the virtual IP address.",
-                hosts[0].where(name),
-                "Set it once, for the group load_balancers.",
-                tuple(ids),
-            )
-        )
-    for host in hosts:
-        number = ids[host.name]
-        others = host.get(taken) if isinstance(host.get(taken), list) else []
-        if str(number) in {str(other) for other in others}:
-            problems.append(
-                Problem(
-                    f"{name} is {number}, which another VRRP group on the network already uses ({taken}).",
-                    host.where(name, taken),
-                    "Set an ID from 1 to 255 that no other VRRP group on the network uses.",
-                    (host.name,),
-                )
-            )
-        elif not 1 <= number <= 255:
-            problems.append(
-                Problem(
-                    f"{name} is {number}, which is out of range.",
-                    host.where(name),
-                    "Set an ID from 1 to 255 that no other VRRP group on the network uses.",
-                    (host.name,),
-                )
-            )
-    return problems
-
-
-def edge_rates(inventory: Inventory) -> list[Problem]:
-    """Of each client, and of each API key, by the load balancers."""
-    return [
-        Problem(
-            f"{name} is {host.get(name)}, which would reject every request.",
-            host.where(name),
-            "Set a positive number of requests per second. To disable rate limiting, set "
-            "haproxy_rate_limits_enabled: false.",
-            (host.name,),
-        )
-        for host in inventory.members("load_balancers")
-        for name in ("haproxy_client_requests_per_second", "haproxy_key_requests_per_second")
-        if host.get("haproxy_rate_limits_enabled", True)
-        and str(host.get(name, 1)).lstrip("-").isdigit()
-        and int(host.get(name, 1)) <= 0
-    ]
-
-
-def traced_shares(inventory: Inventory) -> list[Problem]:
-    """What isn't a whole number is refused with the other variables' types."""
-    return [
-        Problem(
-            f"haproxy_traced_percent is {percent}, which is out of range.",
-            host.where("haproxy_traced_percent"),
-            "Set an integer from 0 to 100.",
-            (host.name,),
-        )
-        for host in inventory.members("load_balancers")
-        if (percent := str(host.get("haproxy_traced_percent", 100))).removeprefix("-").isdecimal()
-        and not 0 <= int(percent) <= 100
-    ]
-
-
 RULES = (
     alone,
-    balanced_gateways,
     swarm_managers,
     idle_agents,
     crowded_agents,
     address_pools,
-    router_ids,
-    edge_rates,
-    traced_shares,
 )

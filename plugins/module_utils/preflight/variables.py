@@ -415,46 +415,6 @@ def number(host: Host, *names: str, default: float) -> float | None:
         return None  # its type is reported elsewhere
 
 
-def patroni_timing(inventory: Inventory) -> list[Problem]:
-    problems = []
-    for host in inventory.hosts.values():
-        if "postgresql" not in host.groups:
-            continue
-        names = {}
-        numbers = {}
-        for short, default in (("ttl", 30), ("loop_wait", 10), ("retry_timeout", 10)):
-            spellings = (f"patroni_{short}_seconds", f"patroni_{short}")
-            numbers[short] = number(host, *spellings, default=default)
-            names[short] = next((name for name in spellings if host.get(name) is not None), spellings[0])
-        if None in numbers.values():
-            continue
-        ttl, loop, retry = (numbers[key] for key in ("ttl", "loop_wait", "retry_timeout"))
-        where = host.where(*names.values())
-        if loop + 2 * retry > ttl:
-            problems.append(
-                Problem(
-                    f"The Patroni settings violate loop_wait + 2*retry_timeout <= ttl: {loop:g} + 2*{retry:g} = "
-                    f"{loop + 2 * retry:g} > {ttl:g}. A leader could accept writes after its lock has expired.",
-                    where,
-                    f"Raise {names['ttl']} to {loop + 2 * retry:g} or more, or lower loop_wait or retry_timeout. "
-                    "Usual values for ttl, loop_wait and retry_timeout are 30, 10 and 10. For the fastest failover, "
-                    "use 20, 5 and 5.",
-                    (host.name,),
-                )
-            )
-        if ttl < 20:
-            problems.append(
-                Problem(
-                    f"{names['ttl']} is {ttl:g}, which is too low. Patroni requests a Consul session with half of "
-                    "this TTL, and Consul's minimum is 10 s.",
-                    where,
-                    f"Set {names['ttl']} to 20 or more.",
-                    (host.name,),
-                )
-            )
-    return problems
-
-
 def consul_envoy(inventory: Inventory) -> list[Problem]:
     problems = []
     for host in inventory.hosts.values():
@@ -761,18 +721,8 @@ def agent_image(inventory: Inventory) -> list[Problem]:
     for host in inventory.hosts.values():
         if "agent" not in host.roles or host.get("agent_image_source") != "registry":
             continue
-        user, image = host.get("agent_registry_user"), str(host.get("agent_image") or "")
+        image = str(host.get("agent_image") or "")
         registry, _slash, name = image.partition("/")
-        if user and not host.get("agent_registry_password"):
-            problems.append(
-                Problem(
-                    f"agent_registry_user is {user}, but agent_registry_password is empty.",
-                    host.where("agent_registry_password"),
-                    'Set agent_registry_password ("{{ registry_password }}" for the platform\'s registry). If '
-                    "the registry needs no authentication, set agent_registry_user to ''.",
-                    (host.name,),
-                )
-            )
         registry = registry if "agent_image" in host.values else OWN_REGISTRY
         if registry.partition(":")[0] != OWN_REGISTRY:
             continue
@@ -808,7 +758,6 @@ RULES = (
     reused_secrets,
     unknown_variables,
     tls_pairs,
-    patroni_timing,
     consul_envoy,
     mirrored_queues,
     gateway_engine,

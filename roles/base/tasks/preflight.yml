@@ -23,16 +23,7 @@
   tags: [base_install, base_service]
 
 - name: Validate the time servers
-  ansible.builtin.assert:
-    that: __base_time_server_file | length > 0 and __valid
-    fail_msg: >-
-      {% if __valid %}base_time_servers is set, but the time service of {{ inventory_hostname }} is {{ __base_time_service or 'not managed' }}.
-      Set base_time_service to chrony or systemd-timesyncd, or remove base_time_servers.
-      {% else %}base_time_servers is {{ base_time_servers | to_json }}. Set it to a list of host names or IP addresses, without ports or options.{% endif %}
-    quiet: true
-  vars:
-    __valid: >-
-      {{ base_time_servers is not string
-         and base_time_servers | map('string') | reject('match', '(\w[\w.-]*|[0-9a-fA-F]*(:[0-9a-fA-F]*){2,})\Z') | list | length == 0 }}
+  sutazai.platform.check_rules:
+    role: base
   when: base_time_servers | length > 0 and not __base_in_container
   tags: [base_install]

@@ -32,15 +32,6 @@ __victoriametrics_secret_files:
 # What a host's metrics take up in a day: in the lab each has 147 a second, which take one to one and a half bytes.
 __victoriametrics_host_bytes: 12700000
 __victoriametrics_needed_bytes: "{{ __victoriametrics_host_bytes * groups['all'] | length * victoriametrics_retention_days | int }}"
-# Of the disk with its data, 0 where that isn't known.
-__victoriametrics_disk_bytes: >-
-  {%- set found = namespace(mount='', size=0) -%}
-  {%- for mount in ansible_facts.mounts | default([]) -%}
-  {%- if (victoriametrics_data_directory ~ '/').startswith(mount.mount | regex_replace('/*$', '/')) and mount.mount | length > found.mount | length -%}
-  {%- set found.mount = mount.mount -%}{%- set found.size = mount.size_total | default(0) -%}
-  {%- endif -%}
-  {%- endfor -%}
-  {{ found.size }}
 # Read on first use if victoriametrics_artifact_sha256 is empty.
 __victoriametrics_checksum_url: >-
   https://github.com/VictoriaMetrics/VictoriaMetrics/releases/download/v{{ victoriametrics_version }}/victoria-metrics-linux-{{

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import pathlib
 import shutil
 import subprocess
@@ -13,14 +14,21 @@ from ansible.template import Templar, trust_as_template
 ROLES = pathlib.Path(__file__).resolve().parents[3] / "roles"
 
 
+@functools.cache
+def _role_variables(name: str) -> dict[str, Any]:
+    read: dict[str, Any] = {}
+    for part in ("defaults", "vars"):
+        read |= DataLoader().load_from_file(
+            str(ROLES / name / part / "main.yml"), unsafe=True, trusted_as_template=True
+        )
+    return read
+
+
 class Role:
     def __init__(self, name: str, inventory: dict[str, Any], **variables: object) -> None:
         self.directory, self.loader = ROLES / name, DataLoader()
         self.loader.set_basedir(str(self.directory))  # where lookups find the role's templates and files by name
-        read = {}
-        for part in ("defaults", "vars"):
-            read |= self.loader.load_from_file(str(self.directory / part / "main.yml"), trusted_as_template=True)
-        self.variables = {**read, "ansible_managed": "Ansible managed", **inventory, **variables}
+        self.variables = {**_role_variables(name), "ansible_managed": "Ansible managed", **inventory, **variables}
         if "inventory_hostname" in self.variables:
             self.variables["inventory_hostname_short"] = str(self.variables["inventory_hostname"]).partition(".")[0]
         self.variables["ansible_search_path"] = [str(self.directory)]
@@ -31,14 +39,6 @@ class Role:
 
     def expression(self, text: str) -> Any:
         return self.templar.template(trust_as_template(text))
-
-    def checks(self) -> list:
-        """What tasks/preflight.yml asserts."""
-        tasks = self.loader.load_from_file(str(self.directory / "tasks/preflight.yml"), trusted_as_template=True)
-        return [check for task in tasks for check in task["ansible.builtin.assert"]["that"]]
-
-    def passes(self) -> bool:
-        return all(self.templar.evaluate_conditional(check) for check in self.checks())
 
 
 def by_path(files: list[dict[str, Any]]) -> dict[str, dict[str, Any]]:

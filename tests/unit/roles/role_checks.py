@@ -1,23 +1,20 @@
-"""Evaluates the `holds`/`otherwise` loops of a role's task file without running Ansible."""
+"""Evaluates a role's rules without running a play."""
 
 from __future__ import annotations
+
+from ansible.errors import AnsibleError
+from ansible_collections.sutazai.platform.plugins.plugin_utils import role_rules
 
 from tests.unit.roles.rendering import Role
 
 
-def checks_of(role: Role, tasks_file: str = "preflight.yml") -> list[dict[str, object]]:
-    """All items. They are templated eagerly, as Ansible does it, so one that raises fails the test."""
-    tasks = role.loader.load_from_file(str(role.directory / "tasks" / tasks_file), trusted_as_template=True)
-    checks: list[dict[str, object]] = [
-        check
-        for task in tasks
-        if "ansible.builtin.assert" in task
-        for check in role.templar.template(task.get("loop", []))
-    ]
-    assert all(isinstance(check["holds"], bool) for check in checks)
-    return checks
-
-
-def errors(role: Role, tasks_file: str = "preflight.yml") -> list[str]:
-    """The messages of the checks that fail."""
-    return [str(check["otherwise"]) for check in checks_of(role, tasks_file) if not check["holds"]]
+def errors(role: Role, tasks_file: str = "") -> list[str]:
+    """The messages of the rules that fail: those in meta/rules.yml, or those in the assert loops of a task file."""
+    if tasks_file:
+        tasks = role.loader.load_from_file(str(role.directory / "tasks" / tasks_file), trusted_as_template=True)
+        loops = [role.templar.template(task.get("loop", [])) for task in tasks if "ansible.builtin.assert" in task]
+        return [str(check["otherwise"]) for loop in loops for check in loop if check["holds"] is not True]
+    found = role_rules.check(role.directory.name, role.variables, role.loader).values()
+    if broken := [failure.message for failure in found if not failure.evaluated]:
+        raise AnsibleError(" ".join(broken))
+    return [failure.message for failure in found]

@@ -60,8 +60,6 @@ def test_only_a_running_load_balancer_without_an_accepted_key_blocks_an_update()
     ]
     role = agent([{"name": "shop"}], ["lb-1"], platform_identity_keys=KEYS, __agent_signers={"results": results})
     assert role.value("__agent_rejected_signers") == ["other-key", "unsigned"]
-    query = role.loader.load_from_file(str(role.directory / "tasks/signers.yml"))[0]
-    assert (query["ignore_unreachable"], query["any_errors_fatal"]) == (True, False)
 
 
 @pytest.mark.parametrize(

@@ -6,6 +6,7 @@ import pytest
 from ansible_collections.sutazai.platform.plugins.module_utils.builds import catalog
 
 from tests.unit.roles.rendering import Role
+from tests.unit.roles.role_checks import errors
 
 DIGEST = "@sha256:" + "0" * 64
 INVENTORY = {
@@ -25,13 +26,7 @@ def role(**variables) -> Role:
 
 
 def refused(**variables) -> list[str]:
-    """What tasks/preflight.yml says."""
-    rendered = role(**variables)
-    path = str(rendered.directory / "tasks/preflight.yml")
-    cases = rendered.loader.load_from_file(path, trusted_as_template=True)[0]["loop"]
-    return [
-        rendered.templar.template(case["otherwise"]) for case in cases if not rendered.templar.template(case["holds"])
-    ]
+    return errors(role(**variables))
 
 
 def test_the_service_gets_the_login_with_a_registry_only():

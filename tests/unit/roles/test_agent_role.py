@@ -8,6 +8,7 @@ import pytest
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import plan
 
 from tests.unit.roles.rendering import Role
+from tests.unit.roles.role_checks import errors
 
 MIB = 2**20
 INVENTORY = {
@@ -29,11 +30,7 @@ INVENTORY = {
 
 
 def refusals(**variables) -> list[str]:
-    role = Role("agent", {**INVENTORY, **variables})
-    checks = role.loader.load_from_file(str(role.directory / "tasks/preflight.yml"), trusted_as_template=True)[0][
-        "loop"
-    ]
-    return [role.templar.template(each["otherwise"]) for each in checks if not role.templar.template(each["holds"])]
+    return errors(Role("agent", {**INVENTORY, **variables}))
 
 
 def demand(**variables) -> plan.Demand:

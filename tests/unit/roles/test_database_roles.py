@@ -9,6 +9,7 @@ import pytest
 import yaml
 
 from tests.unit.roles.rendering import ROLES, Role
+from tests.unit.roles.role_checks import errors
 
 HOSTS = ["postgresql-1", "postgresql-2"]
 INVENTORY = {
@@ -113,12 +114,7 @@ def test_a_pooler_that_fails_for_some_seconds_is_started_again():
 
 
 def refusals(**variables: object) -> list[str]:
-    """What the first task of the role's preflight complains about."""
-    made = role("patroni", **variables)
-    (checks, *_others) = made.loader.load_from_file(
-        str(ROLES / "patroni/tasks/preflight.yml"), trusted_as_template=True
-    )
-    return [made.expression(each["otherwise"]) for each in checks["loop"] if not made.expression(each["holds"])]
+    return errors(role("patroni", **variables))
 
 
 @pytest.mark.parametrize(("members", "mode", "refused"), [(2, "on", False), (1, "on", True), (1, "off", False)])
@@ -254,6 +250,5 @@ def test_who_writes_and_who_reads_the_history_has_the_least_rights():
 )
 def test_each_invalid_setting_has_its_own_message(name: str, variables: dict[str, object], message: str) -> None:
     made = role(name, **variables)
-    checks = made.loader.load_from_file(str(ROLES / name / "tasks/preflight.yml"), trusted_as_template=True)[0]["loop"]
-    (found,) = [made.expression(each["otherwise"]) for each in checks if not made.expression(each["holds"])]
+    (found,) = errors(made)
     assert message in found

@@ -5,8 +5,6 @@ from __future__ import annotations
 import json
 import pathlib
 
-import pytest
-from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
@@ -42,10 +40,6 @@ class Role:
         expression = "{{ lookup('ansible.builtin.template', '%s') }}" % (self.directory / "templates" / template)
         return self.templar.template(trust_as_template(expression))
 
-    def passes(self) -> bool:
-        tasks = self.loader.load_from_file(str(self.directory / "tasks/preflight.yml"), trusted_as_template=True)
-        return all(check["holds"] for check in self.templar.template(tasks[0]["loop"]))
-
 
 def settings_of(unit: str) -> dict[str, str]:
     return dict(line.split("=", 1) for line in unit.splitlines() if "=" in line and not line.startswith("#"))
@@ -53,36 +47,6 @@ def settings_of(unit: str) -> dict[str, str]:
 
 def configuration_of(text: str) -> dict[str, str]:
     return dict(line.split(" = ", 1) for line in text.splitlines() if line and not line.startswith("#"))
-
-
-@pytest.mark.parametrize("name", ["kong", "envoy_gateway"])
-def test_the_defaults_pass_the_roles_own_preflight(name):
-    assert Role(name).passes()
-
-
-@pytest.mark.parametrize(
-    ("name", "wrong"),
-    [
-        ("envoy_gateway", {"inventory_hostname": "other"}),
-        ("envoy_gateway", {"envoy_gateway_version": "1.36.2"}),  # whose checksum the role doesn't know
-        ("envoy_gateway", {"envoy_gateway_status_port": 8443}),
-        ("envoy_gateway", {"envoy_gateway_open_files_limit": 1024}),
-        ("kong", {"kong_version": "3.10.0"}),
-        ("kong", {"kong_package_sha256": "abc"}),
-        ("kong", {"kong_package_url": "https://packages.example.org/kong.tar.gz"}),
-        ("kong", {"kong_traces_rate": 2}),
-    ],
-)
-def test_settings_that_cannot_work_are_refused(name, wrong):
-    assert not Role(name, **wrong).passes()
-
-
-@pytest.mark.parametrize("name", ["kong", "envoy_gateway"])
-def test_a_wrong_table_is_refused_with_what_is_wrong(name):
-    table = sound()
-    table["routes"][0]["service"] = "agnts"
-    with pytest.raises(AnsibleError, match="The route tasks refers to the undefined service agnts"):
-        Role(name, gateway_routes=table).passes()
 
 
 def test_envoys_files():

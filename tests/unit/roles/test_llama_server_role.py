@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.unit.roles.rendering import Role
+from tests.unit.roles.role_checks import errors
 
 REQUIRED = {
     "llama_server_artifact_sha256": "a" * 64,
@@ -58,8 +59,7 @@ def test_the_default_is_the_release_archive(machine: str, name: str) -> None:
     ],
 )
 def test_an_invalid_setting_is_named(variable: str, value: object) -> None:
-    conditions = role(**{variable: value}).value("__llama_server_conditions")
-    assert [each["otherwise"].split()[0] for each in conditions if not each["holds"]] == [variable]
+    assert [message.split()[0] for message in errors(role(**{variable: value}))] == [variable]
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,8 @@ from typing import Any
 
 import pytest
 
-from tests.unit.roles.rendering import ROLES, Role, by_path
+from tests.unit.roles.rendering import Role, by_path
+from tests.unit.roles.role_checks import errors
 
 DEFAULT, LOCAL = "/etc/pgbackrest/pgbackrest.conf", "/etc/pgbackrest/local-repository.conf"
 
@@ -31,11 +32,6 @@ def files(host: str, members: str, repositories: str) -> dict[str, dict[str, Any
 def values(file: dict[str, Any], suffix: str) -> list[str]:
     pairs = (line.partition("=") for line in file["content"].splitlines())
     return [value for name, _equals, value in pairs if name.endswith(suffix)]
-
-
-def refusals(made: Role) -> list[str]:
-    (task,) = made.loader.load_from_file(str(ROLES / "pgbackrest/tasks/preflight.yml"), trusted_as_template=True)
-    return [made.expression(check["otherwise"]) for check in task["loop"] if not made.expression(check["holds"])]
 
 
 def test_a_member_with_a_repository_has_a_file_for_each_part() -> None:
@@ -101,5 +97,5 @@ def test_a_member_that_leaves_the_group_backup_loses_every_timer() -> None:
     ],
 )
 def test_refusals(members: str, repositories: str, variables: dict[str, object], refusal: str) -> None:
-    found = refusals(role("a", members, repositories, **variables))
+    found = errors(role("a", members, repositories, **variables))
     assert [refusal in text for text in found] == [True] * bool(refusal)

@@ -28,7 +28,6 @@ def kinds(problems: list) -> list[str]:
     [
         ("signed", CONSUMERS, "load_balancers", []),
         ("signed", CONSUMERS, "keys", []),
-        ("signed", CONSUMERS, "", ["error"]),
         ("signed", {}, "load_balancers", ["error"]),
         ("gateway", CONSUMERS, "", ["warning"]),
         ("gateway", {}, "", ["error"]),

@@ -98,11 +98,15 @@ def run(files: Files, directory: pathlib.Path):
 
 
 def examine(directory: pathlib.Path, facts: dict | None = None):
-    """Problems and warnings, found the way the playbook finds them."""
+    """Problems and warnings, without those of the roles' own rules, which test_role_rules.py covers."""
     return check(collected(directory, facts))
 
 
 def collected(directory: pathlib.Path, facts: dict | None = None):
+    return collector_of(directory, facts).inventory()
+
+
+def collector_of(directory: pathlib.Path, facts: dict | None = None) -> Collector:
     loader = DataLoader()
     manager = InventoryManager(loader=loader, sources=[str(directory)])
     variables = VariableManager(loader=loader, inventory=manager)
@@ -115,7 +119,7 @@ def collected(directory: pathlib.Path, facts: dict | None = None):
     }
     collector = Collector(Templar(loader), loader, task_vars, roles())
     collector.here = str(directory)
-    return collector.inventory()
+    return collector
 
 
 @dataclass(frozen=True)
@@ -288,20 +292,22 @@ CASES = [
         ("There are 2 RabbitMQ nodes", "group rabbitmq", "Use 3 or 5 hosts"),
     ),
     Case(
-        "3 Neo4j hosts",
+        "Neo4j hosts with different editions",
         both(
-            add("neo4j", graph_1="10.20.0.71", graph_2="10.20.0.72", graph_3="10.20.0.73"),
-            put(neo4j_password="p1k7Qm2XvT9pLzR4bWc8Nf5H"),
+            add("neo4j", graph_1="10.20.0.71", graph_2="10.20.0.72"),
+            put(neo4j_edition="{{ 'enterprise' if inventory_hostname == 'graph-1' else 'community' }}"),
         ),
-        ("There are 3 Neo4j hosts (graph-1, graph-2, graph-3)", "group neo4j", "Use 1 host"),
+        ("neo4j_edition is enterprise only on graph-1",),
     ),
     Case(
-        "Neo4j without its licence",
+        "a collector port that the senders do not use",
         both(
-            add("neo4j", graph_1="10.20.0.71"),
-            put(neo4j_password="p1k7Qm2XvT9pLzR4bWc8Nf5H", neo4j_edition="enterprise"),
+            gateways(),
+            workers(celery_tracing_password="t"),
+            add("tracing", traces="10.20.0.91"),
+            put(otel_collector_port=4319),
         ),
-        ("neo4j_licence is none on graph-1", "neo4j_licence", "commercial or evaluation"),
+        ("envoy_gateway_traces_port is 4318", "celery_tracing_urls contains https://10.20.0.91:4318"),
     ),
     Case(
         "1 Neo4j host",
@@ -348,11 +354,6 @@ CASES = [
             "another failure domain",
         ),
         warning=True,
-    ),
-    Case(
-        "backups on the disk of a member",
-        add("backup", postgresql_1="10.20.0.41"),
-        ("destroy both its database and the backups", "group backup", "isn't in the group postgresql"),
     ),
     Case(
         "a backup host and no passphrase",
@@ -559,20 +560,6 @@ CASES = [
         ),
     ),
     Case(
-        "Patroni timing 20/10/10",
-        put(patroni_ttl_seconds=20),
-        (
-            "loop_wait + 2*retry_timeout <= ttl: 10 + 2*10 = 30 > 20",
-            "patroni_ttl_seconds (group_vars/all/main.yml:",
-            "Raise patroni_ttl_seconds to 30",
-        ),
-    ),
-    Case(
-        "a Patroni ttl under 20",
-        put(patroni_ttl_seconds=15, patroni_loop_wait_seconds=5, patroni_retry_timeout_seconds=5),
-        ("patroni_ttl_seconds is 15, which is too low", "patroni_ttl_seconds", "20 or more"),
-    ),
-    Case(
         "a variable that can't be evaluated",
         put(platform_domain="{{ company_domain }}"),
         (
@@ -602,65 +589,6 @@ CASES = [
             "There is only one gateway (gateway-1). If it fails, no other host can take over its requests.",
             "group gateways (hosts.yml:",
             "Use 2 hosts in the group.",
-        ),
-    ),
-    Case(
-        "load balancers with different virtual router ids",
-        both(load_balancers(), lb_1(keepalived_virtual_router_id=52)),
-        (
-            "keepalived_virtual_router_id differs between the load balancers (lb-1 has 52, lb-2 has 51), so each would claim the virtual IP address.",
-            "variable keepalived_virtual_router_id (hosts.yml:",
-            "Set it once, for the group load_balancers",
-        ),
-    ),
-    Case(
-        "a virtual router ID that is already in use",
-        load_balancers(keepalived_virtual_router_id=7, keepalived_taken_router_ids=[7, 12]),
-        (
-            "keepalived_virtual_router_id is 7, which another VRRP group on the network already uses",
-            "keepalived_virtual_router_id (group_vars/all/main.yml:",
-            "Set an ID from 1 to 255 that no other VRRP group",
-        ),
-    ),
-    Case(
-        "a virtual router id out of range",
-        load_balancers(keepalived_virtual_router_id=256),
-        (
-            "keepalived_virtual_router_id is 256, which is out of range.",
-            "variable keepalived_virtual_router_id",
-            "from 1 to 255",
-        ),
-    ),
-    Case(
-        "a trace sampling rate above 100 %",
-        load_balancers(haproxy_traced_percent=150),
-        ("haproxy_traced_percent is 150, which is out of range.", "variable haproxy_traced_percent", "from 0 to 100"),
-    ),
-    Case(
-        "a rate limit of 0 at the edge",
-        load_balancers(haproxy_key_requests_per_second=0),
-        (
-            "haproxy_key_requests_per_second is 0, which would reject every request.",
-            "variable haproxy_key_requests_per_second (group_vars/all/main.yml:",
-            "set haproxy_rate_limits_enabled: false",
-        ),
-    ),
-    Case(
-        "load balancers without gateways",
-        both(add("load_balancers", lb_1="10.20.0.75", lb_2="10.20.0.76"), put(platform_vip="10.20.0.70")),
-        (
-            "The group gateways is empty, so the load balancers (lb-1, lb-2) have no backends.",
-            "group gateways",
-            "Add two hosts",
-        ),
-    ),
-    Case(
-        "4 Swarm managers",
-        swarm(4),
-        (
-            "There are 4 Swarm managers (manager-1, manager-2, manager-3, manager-4): an even number of managers adds no fault tolerance",
-            "group swarm_managers (hosts.yml:",
-            "Use 5 or 3 hosts",
         ),
     ),
     Case(
@@ -803,15 +731,6 @@ CASES = [
         "a checksum pasted with its file name",
         both(add("fabio", fabio_1="10.20.0.61", fabio_2="10.20.0.62"), put(fabio_artifact_sha256="a" * 64 + "  fabio")),
         ("fabio_artifact_sha256", "64 hexadecimal digits"),
-    ),
-    Case(
-        "an agent image without a registry password",
-        swarm(agent_image_source="registry"),
-        (
-            "agent_registry_user is reader, but agent_registry_password is empty.",
-            "variable agent_registry_password",
-            "agent_registry_user",
-        ),
     ),
     Case(
         "an agent image from the platform's registry, which has no hosts",
@@ -1126,7 +1045,7 @@ def test_all_problems_are_in_one_message(tmp_path):
 @pytest.mark.parametrize("name", ["production", "staging"])
 def test_a_shipped_inventory_lacks_nothing_but_its_secrets(name):
     """And what only its owner knows: tests/unit/plugins/test_new_inventory.py."""
-    problems, warnings = examine(ROOT / "inventories" / name)
+    problems, warnings = collector_of(ROOT / "inventories" / name).examine()[1:3]
     assert [warning.what.split(". ")[0] for warning in warnings] == (
         ["The database backups are stored on one host (staging-backup-1)"]
         if name == "staging"

@@ -1,0 +1,38 @@
+---
+rules:
+  - holds: "{{ __celery_workers | length > 0 }}"
+    otherwise: celery_pools must define at least one worker for {{ inventory_hostname }}. Add a pool with queues, or raise celery_partition_copies.
+  - holds: "{{ __celery_names | unique | length == __celery_names | length }}"
+    otherwise: celery_pools must not have a pool named history, because the history writer uses that name. Rename the pool.
+  - holds: "{{ 0 <= celery_history_retention_days | int <= 36500 }}"
+    otherwise: celery_history_retention_days must be between 0 and 36500, but is {{ celery_history_retention_days }}.
+  - holds: "{{ celery_history_writers | int >= 1 }}"
+    otherwise: celery_history_writers must be at least 1, but is {{ celery_history_writers }}.
+  - holds: "{{ celery_time_limit_seconds | int >= 1 }}"
+    otherwise: celery_time_limit_seconds must be at least 1, but is {{ celery_time_limit_seconds }}.
+  - holds: "{{ celery_model_slots | int(-1) >= 0 }}"
+    otherwise: celery_model_slots must be 0 (automatic) or a positive number, but is {{ celery_model_slots }}.
+  - holds: "{{ celery_model_slots_concurrency_maximum | int >= 1 }}"
+    otherwise: celery_model_slots_concurrency_maximum must be at least 1, but is {{ celery_model_slots_concurrency_maximum }}.
+  - holds: "{{ celery_deliveries | int >= 1 }}"
+    otherwise: celery_deliveries must be at least 1, but is {{ celery_deliveries }}.
+  - holds: "{{ celery_inference_backend == 'echo' or celery_inference_model | length > 0 }}"
+    otherwise: celery_inference_model must be set when celery_inference_backend is http or openai. Set it to the name of a model on the model server.
+  - holds: "{{ celery_inference_backend != 'openai' or celery_inference_url is search('^https?://[^/]+/.') }}"
+    otherwise: celery_inference_url must be the API's base URL, such as https://llm.example.com/v1, when celery_inference_backend is openai.
+  - holds: "{{ celery_inference_max_tokens | int >= 1 }}"
+    otherwise: celery_inference_max_tokens must be at least 1, but is {{ celery_inference_max_tokens }}.
+  - holds: "{{ celery_time_limit_seconds | int < 1 or celery_inference_timeout_seconds | int < celery_time_limit_seconds | int }}"
+    otherwise: >-
+      celery_inference_timeout_seconds ({{ celery_inference_timeout_seconds }}) must be less than celery_time_limit_seconds
+      ({{ celery_time_limit_seconds }}). Otherwise a task is killed while it waits for the model.
+  - holds: "{{ not __celery_memory_database or celery_memory_password | length > 0 }}"
+    otherwise: celery_memory_password must be set when celery_memory_store is {{ celery_memory_store }}. Add a new password to the vault.
+  - holds: "{{ not __celery_memory_database or celery_memory_nodes | length > 0 }}"
+    otherwise: celery_memory_nodes must not be empty when celery_memory_store is {{ celery_memory_store }}. Add hosts to the group postgresql.
+  - holds: "{{ celery_memory_store != 'chroma_to_postgresql' or celery_memory_shards | length > 0 }}"
+    otherwise: celery_memory_store is chroma_to_postgresql, but the group chroma has no hosts. If the move is complete, set it to postgresql.
+  - holds: "{{ celery_rabbitmq_nodes | length > 0 }}"
+    otherwise: celery_rabbitmq_nodes must not be empty. Add hosts to the group rabbitmq.
+  - holds: "{{ celery_redis_nodes | length > 0 }}"
+    otherwise: celery_redis_nodes must not be empty. Add hosts to the group redis.
