@@ -11,6 +11,13 @@ releases:
       major_changes:
         - The defaults are Consul 1.22.7, Envoy 1.38.3 for sidecars, Ollama 0.24.0 and Kong 3.9.3. Consul cannot be downgraded.
       minor_changes:
+        - Preflight evaluates the roles' rules, so an invalid value stops ``site`` before any change.
+        - The playbook ``site`` gathers facts once and starts fewer modules. Health checks and off-site uploads use less CPU time.
+        - With ``-e status_fail_if_unhealthy=true``, ``status`` fails on an unhealthy platform. It also shows RabbitMQ's warnings.
+        - >-
+          The target ``make test`` needs no root or Docker. ``make ci`` runs what CI runs, and ``make test-due`` runs the suites whose sources
+          changed.
+        - The roles share 12 Molecule scenarios, and ``molecule test`` has a default.
         - Preflight checks downloads, the apt sources of new hosts, and ``platform_address``.
         - The collection no longer installs ``community.docker`` and ``community.rabbitmq``.
         - base - the role keeps a running time service, accepts ``base_time_servers``, and verifies the clock.
@@ -19,6 +26,11 @@ releases:
         - With Fabio 1.7.3, a double-encoded path could reach a service that the gateway had not authorized.
         - docker - the role installs ``apparmor`` where the kernel enables it. Without the package, containers ran unconfined.
       bugfixes:
+        - A failing application or a lost volume no longer leaves new hosts without monitoring and off-site backups.
+        - The playbook ``rotate_secrets`` updates the Redis exporter and the Redis copier. Playbooks reject a signing key that a running agent lacks.
+        - Preflight rejects data directories that systemd hides, and the metrics stores' disk checks include the root file system.
+        - The collector follows ``jaeger_port``, and ``PostgreSQLHasNoSynchronousReplica`` counts quorum standbys.
+        - The role ``patroni`` compares existing data with the cluster's identifier in Consul.
         - A CA rotation updates the agents and the services that load the CA only at startup. A password rotation updates the agents and workers.
         - Applications receive paths such as ``report%231`` unchanged.
         - Files that the modules write survive a power cut.
