@@ -92,7 +92,9 @@ def install(module: AnsibleModule, missing: list[str]) -> dict[str, object]:
         rc, out, err = dpkg_work.install(module, missing)
     if rc:
         module.fail_json(
-            msg=f"apt can't install {', '.join(missing)}: {(err or out).strip()[-800:]}", missing=missing, stdout=out
+            msg=f"apt can't install {', '.join(missing)}: {dpkg_work.last_output(out, err)}",
+            missing=missing,
+            stdout=out,
         )
     coming = "".join(f"{name}\n" for name in dpkg.announced(out))
     return {"cache_updated": updated, "stdout": out, "diff": {"before": "", "after": coming}}
