@@ -211,13 +211,16 @@ __prometheus_rule_files: >-
   {%- for name in __prometheus_rules + (['applications'] if applications | default([]) else [])
       + (['offsite'] if platform_backup_bucket | default('') else []) -%}
   {%- set single = name.endswith('_replicas') and groups[name.removesuffix('_replicas')] | default([]) | length == 1 -%}
-  {%- set unused = name == 'agents' and not groups['agents'] | default([]) -%}
+  {%- set unused = name == 'agents' and not groups['agents'] | default([]) or name == 'postgresql_replicas' and __prometheus_asynchronous -%}
   {%- set rules = 'groups: []' if single or unused else lookup('ansible.builtin.file', 'rules/' ~ name ~ '.yml')
       | regex_replace('(?m)^( +)runbook: docs/[^#]+#(.+)$', __prometheus_rule_links)
       | replace('le="120.0"', 'le="' ~ prometheus_latency_objective_seconds | int ~ '.0"') -%}
   {%- set _ = files.append({'path': __prometheus_rules_directory ~ '/' ~ name ~ '.yml', 'content': rules, 'validate': 'promtool check rules %s'}) -%}
   {%- endfor -%}
   {{ files }}
+__prometheus_asynchronous: >-
+  {{ groups['postgresql'] | default([]) | map('extract', hostvars) | map(attribute='patroni_synchronous_mode', default='on') | first | default('on')
+     in ['off', false] }}
 __prometheus_rule_links: |-
   \g<0>
   \1runbook_url: "{{ prometheus_external_url }}/user/runbook.html#\2"
