@@ -69,7 +69,8 @@ TABLE = (
         "tests/unit",
         """
         application_postgresql:units_are_valid artifact:zstandard chroma_restore failure_bundle lab_hosts:keys_are_gone
-        new_inventory odd_passwords:pgbackrest_encrypts preflight_messages redis_copier_role:systemd_takes
+        new_inventory odd_passwords:pgbackrest_encrypts preflight_messages *_role:systemd_takes
+        celery_role:first_hosts_write
         """,
     ),
     (
