@@ -109,6 +109,8 @@ def test_an_erasure_deletes_its_scope_only(empty_memory):
         assert (ids(memory, "a"), ids(memory, "b")) == (["other"], ["unlabelled", "other"])
         assert erase(Scope(tenant_id=1, task_id=task), None) == 0
         assert erase(Scope(tenant_id=1, agent_id="a"), None) == 1
+        for tenant in (1, 3):  # only tenant 2 has this agent now
+            assert erase(Scope(tenant_id=tenant, agent_id="a"), None) == 0
         assert erase(Scope(tenant_id=1), None) == 4
     assert empty_memory.sql("SELECT tenant_id FROM memories") == [(2,)]
     assert len(ids(memory, "a", tenant=2)) == 3

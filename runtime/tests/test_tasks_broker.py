@@ -266,13 +266,15 @@ def test_tasks_are_answered_once_and_nothing_else_is_declared(
     assert waiting("dead-letters") == 0
 
 
-def test_what_a_killed_worker_had_is_done_by_another(app, state, waiting, broker_settings, redis_settings, tmp_path):
-    slow = environment(
-        broker_settings, redis_settings, SUTAZAI_INFERENCE_BACKEND="echo", SUTAZAI_INFERENCE_SERVICE_SECONDS="60"
-    )
+def test_what_a_killed_worker_had_is_done_by_another(
+    app, state, waiting, model_server, broker_settings, redis_settings, tmp_path
+):
+    model_server.may_answer.clear()
+    slow = environment(broker_settings, redis_settings, **model_server.variables)
     task = send(app, UNORDERED)
     with worker(tmp_path, slow, "inference") as process:
-        wait_for(lambda: waiting("inference") == 0, "the worker doesn't take the task")
+        assert model_server.asked.wait(180)  # a task that has not started returns even with early acknowledgements
+        assert waiting("inference") == 0
         os.killpg(process.pid, signal.SIGKILL)
         process.wait()
     wait_for(lambda: waiting("inference") == 1, "the task isn't in the queue again")

@@ -200,6 +200,26 @@ def test_writes_go_on_at_the_old_side_when_the_pause_takes_too_long(
     assert databases.ask(databases.new, "SELECT count(*) FROM pg_replication_slots") == [(0,)]
 
 
+def test_the_cutover_fails_if_the_last_write_is_not_replicated(steps: Steps, monkeypatch: pytest.MonkeyPatch) -> None:
+    databases, turn = steps.databases, postgresql_switch.Switch.turn
+    streaming = "SELECT 1 FROM pg_stat_replication WHERE state = 'streaming'"
+
+    def without_replication(switch: Any, source: Any, target: Any) -> None:
+        target.run(f"ALTER SUBSCRIPTION {switch.now.name} DISABLE")
+        try:
+            assert eventually(lambda: not databases.ask(databases.old, streaming))
+            run_each(databases, "INSERT INTO teams (name) VALUES ('last')")
+            turn(switch, source, target)
+        except Stopped:
+            target.run(f"ALTER SUBSCRIPTION {switch.now.name} ENABLE")
+            raise
+
+    monkeypatch.setattr(postgresql_switch.Switch, "turn", without_replication)
+    with pytest.raises(Stopped, match="last changes were not replicated"):
+        steps("switch")
+    assert eventually(lambda: databases.ask(databases.new, "SELECT 1 FROM teams WHERE name = 'last'"))
+
+
 def test_a_run_that_is_killed_in_the_pause_leaves_the_old_side_writing(steps: Steps, client: Ledger) -> None:
     databases = steps.databases
     with connect(databases.old.login()) as other:

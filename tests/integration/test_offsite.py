@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import importlib
 import json
 import os
 import shutil
@@ -94,6 +95,21 @@ def test_a_new_host_cannot_replace_the_backups_before_it_takes_over(bucket: Buck
     assert (new.backups / good).read_bytes() == (old.backups / good).read_bytes()
     assert new.run("--take-over=redis", "claim") == {"claim": "taken_over"}
     assert new.run("upload")["changed"]
+
+
+def test_expiry_keeps_the_last_three_and_the_hourly_and_daily_backups(
+    bucket: Bucket, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.syspath_prepend(ROOT / "roles/offsite/files")
+    monkeypatch.setattr(sys, "dont_write_bytecode", True)
+    host = Host(bucket, "redis", "expiry", offsite_keep_hourly=2, offsite_keep_daily=2)
+    host.create_repository()
+    repository = importlib.import_module("sutazai_offsite.restic").Repository(host.settings, "redis/node-1")
+    times = ["01 12:00", "02 12:00", "03 11:00", "03 12:00", "03 12:10", "03 12:20"]
+    for each in times:
+        repository.save(host.backups, [described_file(host, each)], {"backup": each}, f"--time=2026-01-{each}:00")
+    repository.expire()
+    assert [snapshot.backup for snapshot in repository.snapshots()] == times[1:]
 
 
 def described_file(host: Host, name: str) -> str:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from dataclasses import replace
 from unittest.mock import Mock
 
 import pytest
@@ -127,6 +128,18 @@ def test_writes_resume_only_if_no_failover_can_follow(servers, monkeypatch, sent
     with pytest.raises(sentinels.HandoverFailed, match="still the master" if sentinel_responds else "is unknown"):
         switchover.hand_over(switchover.old, 0.5)
     assert (("CLIENT", "UNPAUSE") in sent) is sentinel_responds
+
+
+def test_no_failover_starts_while_a_replica_is_behind(servers, monkeypatch):
+    switchover = Switchover(servers)
+    eventually(lambda: not switchover._not_ready(switchover.look(), switchover.old))
+    late, read = next(name for name in servers.members if name != switchover.old), switchover._server
+    monkeypatch.setattr(
+        switchover, "_server", lambda name: replace(read(name), offset=-1) if name == late else read(name)
+    )
+    monkeypatch.setattr(sentinels, "SYNC_SECONDS", 0.5)
+    with pytest.raises(sentinels.HandoverFailed, match="did not catch up"):
+        switchover.hand_over(switchover.old, 0.5, began=lambda: pytest.fail("the failover started"))
 
 
 def test_no_replica_is_in_sync_with_a_master_whose_offset_is_unknown(servers):

@@ -48,6 +48,14 @@ def test_an_application_reaches_only_the_ports_of_its_own_stores_and_dns():
     }
 
 
+def test_traffic_that_no_rule_allows_is_rejected():
+    both = application(), application("blog", 1)
+    bridges, subnets = '{ "app-0", "app-1" }', "{ 172.28.0.0/23, 172.28.4.0/23 }"
+    assert chain("forward", *both)[-1] == f"oifname {bridges} {rules.REJECT}"
+    assert chain("input", *both)[-2:] == [f"ip daddr {subnets} {rules.REJECT}", f"iifname {bridges} goto egress"]
+    assert chain("output", *both)[-1] == f"ip daddr {subnets} {rules.REJECT}"
+
+
 def test_the_policy_contains_no_passwords():
     shop = application(stores={"redis": {"port": 6379, "password": "hidden"}}, variables={"KEY": "hidden"})
     assert "hidden" not in str(lookup("agents", "applications", [shop]))

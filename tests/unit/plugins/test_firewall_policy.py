@@ -42,6 +42,7 @@ def allowed(text: str, port: int | None, chain: str = "input", protocol: str = "
     """The hosts that the chain's rules accept for a port."""
     sets = dict(re.findall(r"set (\S+) \{[^{\n]*elements = \{ (.*?) \}", text))
     body = text.partition(f"chain {chain} {{")[2].partition("\n  }")[0]
+    assert re.match(r" *counter (drop|reject)", body.splitlines()[-1]), f"the chain {chain} lets other packets pass"
     pattern = rf"l4proto {protocol}(?: (?:th dport|ct original proto-dst) (\d+)(?:-(\d+))?)? ip [sd]addr @(\S+) accept"
     networks = [
         ipaddress.ip_network(element)

@@ -275,6 +275,10 @@ def write(role: Role, files: str) -> None:
         Path(entry["path"]).write_text(entry["content"], encoding="utf-8")
 
 
+def test_redis_rejects_a_client_without_a_password(redis):
+    assert "NOAUTH" in shell(f"redis-cli -s {redis.value('__redis_socket')} GET key 2>&1 || true")
+
+
 def test_redis_takes_new_passwords_while_it_runs(redis, tmp_path):
     """The script that the role has systemd run for a reload, with files as a rotation leaves them."""
     passwords(redis, ODD)

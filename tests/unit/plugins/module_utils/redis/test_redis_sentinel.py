@@ -359,6 +359,12 @@ def test_refuses_to_leave_too_few_or_beside_a_silent_one():
         next_step(THREE, simulation.look(), goal(leaving=tuple(NODES[3:])))
 
 
+def test_no_host_is_removed_while_a_remaining_replica_is_out_of_sync():
+    world = change(formed(NODES).look(), "redis-2", {"link_up": False})
+    step = next_step(THREE, world, goal(leaving=tuple(NODES[3:])))
+    assert (step.kind, step.actions) == ("wait", ())
+
+
 def change(world: World, name: str, server_of: dict | None = None, sentinel_is: dict | None = None) -> World:
     return World(
         {**world.servers, name: dataclasses.replace(world.servers[name], **(server_of or {}))},
