@@ -9,6 +9,7 @@ from __future__ import annotations
 import fnmatch
 import os
 import re
+from collections.abc import Iterator
 from typing import Any
 
 SEPARATORS = re.compile(r"[,:](?![^\[]*\])")  # not those in [0:2]
@@ -34,7 +35,7 @@ def short_name(role):
     return str(role).rpartition(".")[2]
 
 
-def flatten(tasks):
+def flatten(tasks: Any) -> Iterator[dict[str, Any]]:
     """All tasks of a list, those in blocks included, each with the conditions and variables of its blocks."""
     for task in tasks or []:
         if not isinstance(task, dict):
