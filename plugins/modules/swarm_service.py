@@ -170,6 +170,13 @@ options:
         type: float
         default: 0
         version_added: "0.2.0"
+      fallback_interval_seconds:
+        description: >-
+          If above V(0), replaces O(healthcheck.interval_seconds) while the module omits O(healthcheck.start_interval_seconds).
+          The module scales O(healthcheck.retries), so that a container that hangs is unhealthy after the same time.
+        type: float
+        default: 0
+        version_added: "0.3.0"
   constraints:
     description: Placement constraints.
     type: list

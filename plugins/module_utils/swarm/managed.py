@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import base64
 import json
+import math
 import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
@@ -197,7 +198,12 @@ class Service:
         if not used and not given["healthcheck"]["start_interval_seconds"]:
             return
         if old := model.without_no_new_privileges(self.cluster.nodes):
-            given["healthcheck"] = {**given["healthcheck"], "start_interval_seconds": 0}
+            check = given["healthcheck"] = dict(given["healthcheck"])
+            if check["start_interval_seconds"] and (interval := check["fallback_interval_seconds"]) > 0:
+                tolerated = check["retries"] * (check["interval_seconds"] + check["timeout_seconds"])
+                check["retries"] = math.ceil(tolerated / (interval + check["timeout_seconds"]))
+                check["interval_seconds"] = interval
+            check["start_interval_seconds"] = 0
             for option in used:
                 given[option] = False
                 warn(

@@ -27,6 +27,7 @@ HEALTHCHECK = {
     "retries": {"type": "int", "default": 3},
     "start_period_seconds": {"type": "float", "default": 0},
     "start_interval_seconds": {"type": "float", "default": 0},
+    "fallback_interval_seconds": {"type": "float", "default": 0},
 }
 PORT = {
     "target": {"type": "int", "required": True},

@@ -229,6 +229,7 @@ __agent_healthcheck:
   timeout_seconds: 5
   retries: 3
   start_interval_seconds: 3
+  fallback_interval_seconds: 5 # before Docker 25, a new agent waits a whole interval
   start_period_seconds: 30
 
 # The login goes to nodes that haven't got the image: new ones, and those that were away when the others got it.
