@@ -14,6 +14,7 @@
     - name: Check the whole inventory
       sutazai.platform.preflight_inventory:
         print_problems: true
+        restoring: "{{ __preflight_restoring | default(false) }}"
       run_once: true
       register: __preflight_inventory
 

@@ -50,7 +50,7 @@
 # Only the stores are installed before the restore. So no client sees an empty store, and the restore needs no image.
 - name: Check the inventory and the hosts
   ansible.builtin.import_playbook: preflight.yml
-  vars: {ansible_pipelining: true, __preflight_stores_only: true}
+  vars: {ansible_pipelining: true, __preflight_stores_only: true, __preflight_restoring: true}
 - name: Prepare every host
   ansible.builtin.import_playbook: base.yml
   vars: &connection {ansible_pipelining: true}

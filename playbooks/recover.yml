@@ -33,6 +33,7 @@
   ansible.builtin.import_playbook: preflight.yml
   vars:
     __preflight_hosts: []
+    __preflight_restoring: true
 
 - name: Plan the recovery
   hosts: all
@@ -75,7 +76,7 @@
 
 - name: Check the new machines
   ansible.builtin.import_playbook: preflight.yml
-  vars: {__preflight_hosts: *lost}
+  vars: {__preflight_hosts: *lost, __preflight_restoring: true}
 
 - name: Restore the quorums
   hosts: all
@@ -106,6 +107,7 @@
 - name: Install the new machines and verify the platform
   ansible.builtin.import_playbook: site.yml
   vars:
+    __preflight_restoring: true # the stores may accept no writes until they have replicas again
     __recover_lost: *lost
     qdrant_replace_member: "{{ inventory_hostname if inventory_hostname in __recover_lost else '' }}"
 

@@ -7,13 +7,14 @@ import glob
 import linecache
 import os
 import re
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from typing import Any
 
 from ansible import constants
 from ansible.errors import AnsibleError
 from ansible.inventory.data import InventoryData
 from ansible.inventory.manager import IGNORED
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.parsing.vault import EncryptedString
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import connection_loader, inventory_loader
@@ -58,6 +59,13 @@ LOGIN = ("ansible_user", "ansible_ssh_user", *PIPELINING)
 
 #: An expression that only names another variable; resolved without compiling it, which matters with a thousand hosts.
 REFERENCE = re.compile(r"^\{\{\s*([a-zA-Z_]\w*)\s*\}\}$")
+
+#: The stores, and the roles that prepare their hosts. A rebuild checks the rules of offsite when it first reads the bucket.
+RESTORE_ROLES = frozenset(
+    {"base", "pki", "firewall", "consul", "rabbitmq", "redis", "redis_copier"}
+    | {"patroni", "pgbouncer", "pgbackrest", "chroma", "qdrant", "neo4j"}
+)
+STOPS_LATER = "The data is restored first, and then this problem stops the run."
 
 
 class Collector:
@@ -123,16 +131,23 @@ class Collector:
             )
         return result
 
-    def examine(self) -> tuple[Inventory, list[Problem], list[Problem], int]:
+    def examine(self, restoring: bool = False) -> tuple[Inventory, list[Problem], list[Problem], int]:
         """The inventory, its problems and warnings, and the number of rules that are left to the running roles."""
         inventory = self.inventory()
         problems, warnings = tier.check(inventory)
-        rules = InventoryRules(inventory, self.loader)
+        required, optional = InventoryRules(inventory, self.loader), InventoryRules(inventory, self.loader)
         no_facts: dict[str, Any] = {}
         for name, host in inventory.hosts.items() if not tier.blocking(inventory) else ():
             shared = {"ansible_facts": host.facts or no_facts, "hostvars": self.hostvars, "groups": inventory.groups}
-            rules.check(host, {**self.variables[name], **shared})
-        return inventory, problems + rules.problems(problems), warnings, len(rules.deferred)
+            variables = {**self.variables[name], **shared}
+            later = tuple(role for role in host.roles if restoring and role not in RESTORE_ROLES)
+            required.check(replace(host, roles=tuple(role for role in host.roles if role not in later)), variables)
+            optional.check(replace(host, roles=later), variables)
+        warnings += [
+            replace(problem, warning=True, remedy=f"{problem.remedy} {STOPS_LATER}".strip())
+            for problem in optional.problems(problems)
+        ]
+        return inventory, problems + required.problems(problems), warnings, len(required.deferred | optional.deferred)
 
     def host(self, name: str, groups: tuple[str, ...]) -> Host:
         everything = {**self.hostvars.raw_get(name), "ansible_check_mode": True}  # so that no lookup creates a key
@@ -400,7 +415,7 @@ def about_facts(value: Any, error: BaseException) -> bool:
 
 class ActionModule(ActionBase):
     _requires_connection = False
-    _VALID_ARGS = frozenset({"roles_directory", "details", "print_problems"})
+    _VALID_ARGS = frozenset({"roles_directory", "details", "print_problems", "restoring"})
     _supports_check_mode = True
 
     def run(self, tmp: Any = None, task_vars: dict | None = None) -> dict:
@@ -411,7 +426,7 @@ class ActionModule(ActionBase):
         )
         compile_once(constants.DEFAULT_LOCAL_TMP)  # the hosts share almost all templates
         collector = Collector(self._templar, self._loader, task_vars or {}, roles)
-        inventory, problems, warnings, deferred = collector.examine()
+        inventory, problems, warnings, deferred = collector.examine(boolean(self._task.args.get("restoring", False)))
         for warning in warnings:
             where = f"{warning.where}, on {', '.join(warning.hosts)}" if warning.hosts else warning.where
             display.warning(f"{warning.what} {warning.remedy} ({where})")

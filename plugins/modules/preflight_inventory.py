@@ -30,6 +30,10 @@ options:
       - Has no effect with another stdout callback.
     type: bool
     default: false
+  restoring:
+    description: Only warn about the failed rules of roles that a restore of the stores does not need. Each of those roles still fails when it runs.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""

@@ -9,6 +9,9 @@ import subprocess
 import sys
 
 import pytest
+import yaml
+
+from tests.integration.modules import run_ansible
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 
@@ -119,3 +122,31 @@ def test_hosts_that_cannot_be_examined_are_one_finding_each(inventory):
     assert "Report the problems of all hosts" in done.stdout
     said = " ".join(done.stdout.split())
     assert "consul-1 can't be inspected:" in said and "consul-3 can't be inspected:" in said
+
+
+@pytest.mark.parametrize("playbook", ["rebuild", "recover"])
+def test_only_the_stores_rules_stop_the_restore_of_data(tmp_path: pathlib.Path, playbook: str) -> None:
+    files = table().sound()
+    files.groups["tracing"] = {"traces": {"platform_address": "10.20.0.91"}}
+    files.variables |= {
+        "ansible_connection": "local",
+        "jaeger_password": "p1k7Qm2XvT9pLzR4bWc8Nf5H",
+        "otel_collector_password": "p2k7Qm2XvT9pLzR4bWc8Nf5H",
+        "jaeger_page_directory": str(tmp_path / "missing"),
+    }
+    files.write(tmp_path / "inventory")
+    plays = yaml.safe_load((ROOT / f"playbooks/{playbook}.yml").read_text())
+    # A recovery's clusters get their new members from site.yml, which starts with preflight.
+    names = ["preflight.yml", "site.yml"] if playbook == "recover" else ["preflight.yml"]
+    checks = [
+        {"import_playbook": f"{ROOT}/playbooks/preflight.yml", "vars": each["vars"]}
+        for each in plays
+        if each.get("ansible.builtin.import_playbook") in names
+    ]
+    (tmp_path / "checks.yml").write_text(yaml.safe_dump(checks))
+    command = ("ansible-playbook", f"--inventory={tmp_path}/inventory", "--tags=inventory", f"{tmp_path}/checks.yml")
+    done = run_ansible(*command)
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert "jaeger_page_directory" in done.stderr
+    done = run_ansible(*command, "--extra-vars=patroni_locale=de_DE")
+    assert done.returncode != 0 and "patroni_locale is de_DE" in done.stdout + done.stderr
