@@ -1,6 +1,7 @@
 """The drill, a flipped byte and a rebuild, on the three-host lab with LAB_BUCKET=1. It runs only when it is named: pytest -sx tests/e2e/offsite.py
 
-test_rebuild destroys all hosts, the inventory and the state directory.
+test_rebuild destroys all hosts, the inventory and the state directory. It keeps the controller's old files in .lab/small/lost.
+If rebuild.yml fails, resume as docs/incidents/recovery.md describes, and then run this file with -k earlier_data.
 """
 
 from __future__ import annotations
@@ -9,10 +10,8 @@ import json
 import shutil
 import subprocess
 import sys
-import tempfile
 import time
 import uuid
-from collections.abc import Callable
 from pathlib import Path
 
 import psycopg
@@ -24,8 +23,10 @@ from lab.console import Console
 from tests.e2e.conftest import CHECKOUT, Node, Platform
 from tests.e2e.ledger import PROMPT, eventually
 from tests.e2e.restore import REDIS
-from tests.e2e.under_load import LAB, clients, play
+from tests.e2e.under_load import LAB, application_data, clients, play
 
+LOST = LAB.project / "lost"
+CONSUL_KV = 'CONSUL_HTTP_TOKEN="$(cat)" consul kv'
 FILER = f"http://127.0.0.1:{bucket.PORTS[2]}/buckets/backups/lab"
 #: Runs in the bucket's container, and flips one bit in the newest pack of a repository. A second run flips the bit back.
 FLIP = """
@@ -93,21 +94,19 @@ def test_flipped_byte(platform: Platform) -> None:
     node.run("sutazai-offsite drill redis && systemctl reset-failed sutazai-offsite-drill.service")
 
 
-def on_master(run: list[Callable[[str], str]], command: str) -> str:
-    (master,) = [each for each in run if "role:master" in each(f"{REDIS} info replication")]
-    return master(f"{REDIS} {command}").strip()
+def on_master(platform: Platform, command: str) -> str:
+    (master,) = [node for node in platform.group("redis") if "role:master" in node.run(f"{REDIS} info replication")]
+    return master.run(f"{REDIS} {command}").strip()
 
 
 def test_rebuild(platform: Platform, monkeypatch: pytest.MonkeyPatch) -> None:
     proof, ledger, first = f"proof-{uuid.uuid4().hex[:8]}", clients(120), platform.group("consul_servers")[0]
-    redis = [node.run for node in platform.group("redis")]
-    token = platform.secret("platform_consul_management_token")
-    consul = 'CONSUL_HTTP_TOKEN="$(cat)" consul kv'
-    first.run(f"{consul} put {proof} 1", token)
+    first.run(f"{CONSUL_KV} put {proof} 1", platform.secret("platform_consul_management_token"))
     first.run(f"rabbitmqctl --quiet add_vhost {proof}")
-    on_master(redis, f"set {proof} 1")
+    on_master(platform, f"set {proof} 1")
     play("backup.yml")
     # These rows are only in the WAL.
+    application_data(platform, proof)
     with psycopg.connect(**ledger.database, target_session_attrs="read-write", autocommit=True) as connection:
         connection.execute(f'CREATE TABLE "{proof}" AS SELECT generate_series(1, 1000)')
     switch = "runuser -u postgres -- psql -XAtc 'SELECT pg_walfile_name(pg_switch_wal()) WHERE NOT pg_is_in_recovery()'"
@@ -118,36 +117,45 @@ def test_rebuild(platform: Platform, monkeypatch: pytest.MonkeyPatch) -> None:
 
     known = yaml.safe_load(bucket.variables_file(LAB).read_text())
     nodes.remove(Console(LAB.directory, "offsite", 1), LAB, list(platform.nodes))
-    lost = Path(tempfile.mkdtemp(dir=LAB.project, prefix="lost-"))
+    shutil.rmtree(LOST, ignore_errors=True)
+    LOST.mkdir(mode=0o700)
+    (LOST / "proof").write_text(proof)
     for path in (LAB.inventory, LAB.state, *LAB.project.glob("files")):
-        shutil.move(path, lost)
+        shutil.move(path, LOST)
 
     began = time.monotonic()
     monkeypatch.setenv("AWS_ACCESS_KEY_ID", known["offsite_access_key_id"])
     monkeypatch.setenv("AWS_SECRET_ACCESS_KEY", known["offsite_secret_key"])
-    (lost / "password").write_text(known["offsite_controller_password"])
+    (LOST / "password").write_text(known["offsite_controller_password"])
     options = {name: known[name] for name in ("platform_backup_bucket", "offsite_ca_file")}
     command = [Path(sys.executable).with_name("ansible-playbook"), "playbooks/restore_inventory.yml"]
     command += [
-        f"--vault-password-file={lost}/password",
+        f"--vault-password-file={LOST}/password",
         "-e",
-        json.dumps({**options, "restore_directory": f"{lost}/new"}),
+        json.dumps({**options, "restore_directory": f"{LOST}/new"}),
     ]
     subprocess.run(command, cwd=CHECKOUT, check=True, stdin=subprocess.DEVNULL)
-    for path in (lost / "new/inventory", *lost.glob("new/files")):
+    for path in (LOST / "new/inventory", *LOST.glob("new/files")):
         shutil.move(path, LAB.project)
+    monkeypatch.setenv("SIZE", "small")
     subprocess.run([sys.executable, "-m", "lab", "hosts"], cwd=CHECKOUT, check=True)
     shutil.rmtree(CHECKOUT / ".cache/facts", ignore_errors=True)
     play("rebuild.yml")
     print(f"The rebuild took {time.monotonic() - began:.0f} s.")
 
-    assert (LAB.state / "pki/ca.crt").read_bytes() == (lost / "state/pki/ca.crt").read_bytes()
-    assert first.run(f"{consul} get {proof}", token).strip() == "1"
+
+def test_the_rebuild_restored_the_earlier_data(platform: Platform) -> None:
+    assert LOST.exists(), "Run test_rebuild first."
+    ledger, first = clients(120), platform.group("consul_servers")[0]
+    proof = (LOST / "proof").read_text()
+    assert (LAB.state / "pki/ca.crt").read_bytes() == (LOST / "state/pki/ca.crt").read_bytes()
+    assert first.run(f"{CONSUL_KV} get {proof}", platform.secret("platform_consul_management_token")).strip() == "1"
     assert proof in first.run("rabbitmqctl --quiet list_vhosts")
-    assert on_master(redis, f"get {proof}") == "1"
+    assert on_master(platform, f"get {proof}") == "1"
     with psycopg.connect(**ledger.database, target_session_attrs="read-write") as connection:
         assert connection.execute(f'SELECT count(*) FROM "{proof}"').fetchone() == (1000,)
     task = {"tenant_id": 1, "agent_id": proof, "prompt": PROMPT}
     status, body = ledger.edge.request("POST", "/v1/tasks", task)  # with the API key from before the loss
     assert status in (200, 202), body
-    shutil.rmtree(lost)
+    for store, seen in application_data(platform, "later").items():
+        assert proof in seen or store.endswith("/redis_client"), store  # the bucket lacks the applications' Redis
