@@ -1,4 +1,4 @@
-"""Cold starts and the loss of two hosts in the three-host lab, while clients write. It runs only when it is named: pytest -s tests/e2e/disasters.py
+"""Cold starts and the loss of hosts in the three-host lab, while clients write. It runs only when it is named: pytest -s tests/e2e/disasters.py
 
 Losses are judged. Durations depend on the machine, so they are only printed.
 """
@@ -17,7 +17,7 @@ import pytest
 
 from lab import converge, installed
 from lab.console import Console
-from tests.e2e.conftest import CHECKOUT
+from tests.e2e.conftest import CHECKOUT, Platform
 from tests.e2e.ledger import eventually
 from tests.e2e.under_load import LAB, application_data, clients, docker, play, wait_until_healthy
 
@@ -53,6 +53,27 @@ def test_the_platform_returns_from_a_cold_start_by_itself(first, platform):
         f"\nserving after {serving:.0f} s with {placement}, agents on every host after {spread:.0f} s: {ledger.figures()}"
     )
     assert ledger.losses() == {}
+    wait_until_healthy(meanwhile=ledger.insert_row)
+
+
+def test_a_destroyed_host_is_replaced(platform: Platform) -> None:
+    """The host holds no local volume, which would be lost with it. If possible, it is the Swarm's leader."""
+    text = uuid.uuid4().hex
+    stores = application_data(platform, text)
+    nodes = {host: json.loads(on_host(host, "docker", "node", "inspect", "self"))[0] for host in HOSTS}
+    candidates = [host for host in HOSTS if "volume.sutazai." not in " ".join(nodes[host]["Spec"]["Labels"])]
+    lost = max(candidates, key=lambda host: nodes[host]["ManagerStatus"].get("Leader", False))
+    with clients(timeout_seconds=10, memory=platform.has_memory) as ledger:
+        ledger.wait_for_service()
+        subprocess.run(["docker", "rm", "--force", "--volumes", LAB.container(lost)], check=True)
+        ledger.wait_for_service()
+    subprocess.run([sys.executable, "-m", "lab", "hosts"], cwd=CHECKOUT, env=os.environ | {"SIZE": "small"}, check=True)
+    started = time.monotonic()
+    play("replace_host.yml", "-e", f"replace_host={lost}")
+    print(f"\nreplacing {lost} took {time.monotonic() - started:.0f} s: {ledger.figures()}")
+    assert ledger.losses() == {}
+    assert on_host(lost, "docker", "node", "ls", "--format={{.Status}}").split() == ["Ready"] * len(HOSTS)
+    assert [store for store, seen in application_data(platform, "later").items() if text in seen] == list(stores)
     wait_until_healthy(meanwhile=ledger.insert_row)
 
 
