@@ -52,7 +52,7 @@ class ActionModule(ActionBase):
             keys = self.inventory_keys(file, comparison, variables)
             if problem := comparison.replaced(file, keys, options["replace_keys"]):
                 return {"failed": True, "msg": problem}
-        if problem := self.check_rotation(comparison, variables):
+        if problem := self.check_rotation(comparison, variables, options["replace_keys"]):
             return {"failed": True, "msg": problem}
         for name, reason in comparison.unread.items():
             Display().warning(f"The keys of {name} were not compared: {reason}")
@@ -63,17 +63,15 @@ class ActionModule(ActionBase):
                 create(path)
         return {"changed": bool(new), "ca_accepted": accepted, "unused": [path.name for path in unused]}
 
-    def check_rotation(self, comparison: Comparison, variables: dict[str, Any]) -> str:
-        """The error, or "", if the load balancers would get a new signing key before the agents."""
+    def check_rotation(self, comparison: Comparison, variables: dict[str, Any], consent: str) -> str:
+        """The error, or "", if the load balancers could get a new signing key before the agents."""
         keys = self.inventory_keys(IDENTITY, comparison, variables)
         if not keys and (given := self._templar.template(variables.get("platform_state_directory"))):
             path = Path(str(given)).expanduser() / IDENTITY.name
             keys = {name: read(path) for name, host in comparison.hosts.items() if host["identity"] and path.exists()}
         changes = comparison.signing_changes(keys)
-        for name, host in comparison.hosts.items():
-            if changes and "agents_error" in host:
-                Display().warning(f"The keys of the agents on {name} were not compared: {host['agents_error']}")
-        return comparison.unprepared_agents(changes)
+        nodes = [host for group in ("swarm_managers", "agents") for host in variables["groups"].get(group, [])]
+        return comparison.unprepared_agents(changes) or comparison.unread_agents(changes, nodes, consent)
 
     def inventory_keys(self, file: KeyFile, comparison: Comparison, variables: dict[str, Any]) -> dict[str, list[str]]:
         """The value of the file's variable for each host that uses such a key."""

@@ -25,7 +25,7 @@ options:
     type: str
     default: ""
   replace_keys:
-    description: The codes from the error message, separated by commas, which accept changed keys in the inventory.
+    description: The codes from the error message, separated by commas, which accept changed keys in the inventory, or unreadable agents.
     type: str
     default: ""
   installing:

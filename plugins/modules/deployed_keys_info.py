@@ -46,6 +46,7 @@ deployed:
 
 import hashlib
 import re
+import shutil
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -85,22 +86,28 @@ def deployed(tls: Path, etc: Path) -> dict[str, Any]:
     }
 
 
-def docker(*arguments: str, check: bool = True) -> list[str]:
-    return subprocess.run(
-        ["docker", *arguments], capture_output=True, text=True, timeout=20, check=check
-    ).stdout.split()
+def docker(*arguments: str) -> list[str]:
+    return subprocess.run(["docker", *arguments], capture_output=True, text=True, timeout=20, check=True).stdout.split()
 
 
-def agent_keys(service: str) -> dict[str, Any]:
+def agent_key_files(service: str) -> list[Path]:
+    containers = docker("ps", "--quiet", f"--filter=label=com.docker.swarm.service.name={service}")
+    if_signed = '{{range .Config.Env}}{{if eq . "SUTAZAI_IDENTITY_MODE=signed"}}{{$.State.Pid}}{{end}}{{end}}'
+    pids = docker("inspect", f"--format={if_signed}", *containers) if containers else []
+    return [Path("/proc", pid, "root/run/secrets/identity.keys") for pid in pids if pid != "0"]
+
+
+def agent_keys(service: str, attempts: int = 3) -> dict[str, Any]:
     """Reads the containers' files, because Swarm's API returns no secrets. A broken Docker must not hide the other keys."""
     try:
-        containers = docker("ps", "--quiet", f"--filter=label=com.docker.swarm.service.name={service}")
-        # If the autoscaler has just removed a container, the command fails but still prints the others.
-        pids = docker("inspect", "--format={{.State.Pid}}", *containers, check=False) if containers else []
-        found = [matches(Path("/proc", pid, "root/run/secrets/identity.keys"), r"\S+") for pid in pids]
-    except (OSError, subprocess.SubprocessError) as error:
-        return {"agents_error": str(error)}
-    return {"agents": [[key_fingerprint(key) for key in keys] for keys in found if keys]}
+        files = agent_key_files(service) if shutil.which("docker") else []
+        return {"agents": [list(map(key_fingerprint, file.read_text("utf-8", "replace").split())) for file in files]}
+    except subprocess.TimeoutExpired:
+        return {"agents_error": "Docker does not respond"}
+    except (OSError, subprocess.CalledProcessError) as error:
+        if attempts > 1:  # the autoscaler may have just removed a container
+            return agent_keys(service, attempts - 1)
+        return {"agents_error": getattr(error, "stderr", "").strip() or str(error)}
 
 
 def main() -> None:

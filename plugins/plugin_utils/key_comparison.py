@@ -52,7 +52,8 @@ class Comparison:
             if installing or any(self.hosts[name]["managed"] for name in names):
                 self.problems.append(
                     f"{cause}: {', '.join(names)}. Only if their CA is lost for good, replace it with "
-                    f"-e pki_replace_ca={code}, which interrupts all TLS clients."
+                    f"-e pki_replace_ca={code}. That interrupts all TLS clients, unless you follow "
+                    "docs/incidents/troubleshooting.md#a-key-is-lost."
                 )
             return False
         if self.unread and not names and not (directory / "ca.key").exists():
@@ -110,4 +111,19 @@ class Comparison:
             f"The load balancers would sign with a new key, but the agents on these hosts lack that key: {', '.join(names)}. "
             f"Set {IDENTITY.variable} to [old, new], and run the playbook agents. Then put the new key first "
             "(docs/lookup/gateway.md#rotate-the-signing-key). Nothing was changed."
+        )
+
+    def unread_agents(self, changes: Collection[tuple[str, str]], nodes: Collection[str], consent: str) -> str:
+        """The error, or "", for Swarm nodes whose agents are unknown. A consent code is valid only for these keys and nodes."""
+        errors = {name: error for name, error in self.unread.items() if name in nodes}
+        errors |= {name: host["agents_error"] for name, host in self.hosts.items() if "agents_error" in host}
+        code = f"agents-{hashlib.sha256(' '.join([str(sorted(changes)), *sorted(errors)]).encode()).hexdigest()[:8]}"
+        if not changes or not errors or code in consent.split(","):
+            return ""
+        hosts = ", ".join(f"{name} ({error})" for name, error in errors.items())
+        codes = ",".join(filter(None, (consent, code)))
+        return (
+            f"The load balancers would sign with a new key, but the agents on these hosts could not be read: {hosts}. "
+            "Fix the access to these hosts and their Docker daemons. If the hosts are down or run no agent, add "
+            f"-e pki_replace_keys={codes} instead. Nothing was changed."
         )

@@ -79,6 +79,23 @@ def test_the_role_replaces_a_lost_ca_only_with_consent(platform: Platform) -> No
     assert (platform.directory / "second/pki/ca.key").exists()
 
 
+def test_a_rotation_replaces_a_lost_ca_while_the_hosts_still_trust_it(platform: Platform) -> None:
+    inventory, state = platform.directory / "hosts.yml", platform.directory / "second/pki"
+    inventory.write_text(re.sub(r" +(down|new): null\n", "", inventory.read_text()))
+    for name in ("preflight", "smoke_test"):
+        platform.write(f"playbooks/{name}.yml", [{"hosts": "all", "tasks": []}])
+    platform.write("roles/pki/tasks/configure.yml", [platform.note("{{ __pki_trusted | length }} trusted")])
+    platform.write("roles/pki/tasks/certificate.yml", [platform.note("certificate")])
+    code = re.findall(r"pki_replace_ca=([\w-]+)", rejected(platform, "rotate_secrets", "-erotate_secrets_component=ca"))
+    state.mkdir(parents=True)
+    shutil.copy(platform.directory / "installed/ca.crt", state / "previous-ca.crt")
+    done = platform.run(rotate_secrets_component="ca", pki_replace_ca=code[0])
+    assert done.returncode == 0, done.stdout + done.stderr
+    steps = [line for line in platform.noted() if "/" not in line]
+    assert steps == ["2 trusted", "2 trusted", "certificate", "1 trusted"]
+    assert sorted(path.name for path in state.iterdir()) == ["ca.crt", "ca.key"]
+
+
 def test_the_right_controller_is_checked_once_while_a_host_is_down(platform: Platform) -> None:
     state = shutil.copytree(platform.directory / "first", platform.directory / "second")
     check = {"import_playbook": "parts/check_keys.yml"}
@@ -154,6 +171,13 @@ def test_the_signing_key_changes_only_after_all_agents_have_it(
     output = " ".join((done.stdout + done.stderr).split())
     assert done.returncode and "agents on these hosts lack that key: node." in output, output
     assert old not in output and new not in output
+    if in_inventory:
+        (tmp_path / "2/root/run/secrets/identity.keys").unlink()
+        done = platform.run()
+        assert done.returncode and "could not be read: node (" in " ".join((done.stdout + done.stderr).split())
+        code = re.findall(r"pki_replace_keys=([\w-]+)", done.stdout + done.stderr)[0]
+        assert platform.run(pki_replace_keys=code).returncode == 0
+        return
     (tmp_path / "2/root/run/secrets/identity.keys").write_text(f"{old}\n{new}")
     done = platform.run()
     assert done.returncode == 0, done.stdout + done.stderr

@@ -70,7 +70,7 @@ argument_specs:
       pki_replace_keys: &pki_replace_keys
         description: >-
           Consent to deploy a value of C(platform_identity_keys) or C(platform_applications_key) that lacks the hosts' key. Pass the codes from the
-          error message. The replacement interrupts requests.
+          error message. The replacement interrupts requests. Another code lets the signing key change while the agents of a host cannot be read.
         type: str
         default: ""
   check_keys:

@@ -81,6 +81,16 @@ def test_consent_applies_to_one_ca(tmp_path):
     assert problems(tmp_path, {"a": host("old")}, consent="new-platform")
 
 
+def test_a_swarm_node_that_is_down_stops_a_new_signing_key_until_the_operator_consents():
+    check, changes = Comparison({}, {"a": "down", "b": "down"}).unread_agents, {("old", "new")}
+    assert not check(set(), ["a"], "")
+    assert not check(changes, ["c"], "")
+    code = re.search(r"pki_replace_keys=([\w-]+)", check(changes, ["a"], ""))[1]
+    assert not check(changes, ["a"], code)
+    assert check(changes, ["a", "b"], code)
+    assert check({("new", "newer")}, ["a"], code)
+
+
 def test_a_platform_is_new_only_if_every_host_is_known_to_be_empty(tmp_path):
     assert not problems(tmp_path, {"a": host()})
     assert "b (down)" in problems(tmp_path, {"a": host()}, ["b"])
