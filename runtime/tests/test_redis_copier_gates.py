@@ -98,6 +98,12 @@ def test_a_database_that_is_not_listed_blocks_until_it_is_left(move: Migration) 
     assert move.old.client(7).get("cart") == "full"
 
 
+def test_an_unfinished_password_rotation_blocks_the_switchover(move: Migration) -> None:
+    (move.parts().settings.state_directory / "rotating").touch()
+    assert "rotate_secrets" in blockers.for_step(move.parts(), "switch")[0]
+    assert move.switch("new")["side_in_use"] == "old"
+
+
 def test_a_database_that_gets_keys_just_before_the_pause_cancels_the_switchover(
     move: Migration, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import fcntl
 import itertools
 import os
 import sys
@@ -420,10 +421,18 @@ basic.AnsibleModule({key: {"type": "raw"} for key in given if key[0] != "_"}).ex
     password = tmp_path / "cluster.password"
     password.write_text("old\n")
     copier = {"__redis_copier_configuration": str(tmp_path), "__redis_copier_user": "root"}
+    copier["__redis_copier_directory"] = str(tmp_path)
 
+    with (tmp_path / "wanted").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        done = rotate(platform, "redis", redis_previous_admin_password="old", **copier)
+    assert "is running a switchover" in " ".join(done.stdout.split())
+    assert not (tmp_path / "rotating").exists()
     assert "these Redis users: admin." in " ".join(rotate(platform, "redis", **copier).stdout.split())
     assert platform.noted() == []
+    assert (tmp_path / "rotating").exists()
     done = rotate(platform, "redis", redis_previous_admin_password="old", **copier)
+    assert not (tmp_path / "rotating").exists()
     assert done.returncode == 0, done.stdout + done.stderr
     assert platform.noted() == ["redis-server reload", "exporter new", "sutazai-redis-copier restart"]
     assert password.read_text() == "new\n"

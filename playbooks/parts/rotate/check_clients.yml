@@ -1,5 +1,5 @@
 ---
-# Reads the logins that the later steps of rotate_secrets.yml must keep valid. Changes nothing.
+# Reads the logins that the later steps of rotate_secrets.yml must keep valid, and blocks the Redis copier's switchover.
 - name: Check the agents and the workers
   hosts: swarm_managers:agents
   become: true

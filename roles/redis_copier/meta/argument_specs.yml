@@ -148,7 +148,9 @@ argument_specs:
     options: {redis_copier_wait_seconds: *wait}
   rotate_check:
     short_description: Read the copier's login before a password rotation
-    description: Records the logins that the platform's Redis must accept during the rotation. Changes nothing.
+    description: >-
+      Records the logins that the platform's Redis must accept during the rotation. Fails during a switchover, and blocks switchovers until
+      C(rotate) has run.
     options: {redis_copier_user: *user, redis_copier_password: *password, redis_copier_application: *application}
   rotate:
     short_description: Switch the copier to its new password

@@ -15,5 +15,11 @@
         restart_paths: ["{{ __redis_copier_password_file.stat.path }}"]
         on_stale: restart
 
+    - name: Allow switchovers again
+      ansible.builtin.file:
+        path: "{{ __redis_copier_directory }}/rotating"
+        state: absent
+      changed_when: false # rotate_check.yml has created the file
+
     - name: Wait until the copier is healthy
       ansible.builtin.include_tasks: verify.yml

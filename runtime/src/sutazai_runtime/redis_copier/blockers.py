@@ -99,6 +99,11 @@ def for_switch(parts: Parts, to: str) -> list[str]:
     found = databases(parts, old=to == "new", new=to == "old")
     if to == "new":
         found += divergence(read_state(parts.settings.state_directory))
+    if (marker := parts.settings.state_directory / "rotating").exists():
+        found.append(
+            "A rotation of the Redis passwords has not finished. Wait for the playbook rotate_secrets, or run it again. "
+            f"If it stopped before it changed Redis, you can delete {marker} on the copier's host instead."
+        )
     parts.cluster.look()
     if parts.cluster.failing_over:
         found.append("The new Redis has two masters. Wait until Sentinel has finished the failover.")
