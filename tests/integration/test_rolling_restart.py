@@ -37,6 +37,7 @@ import json, os, sys
 from ansible.module_utils.basic import AnsibleModule
 
 module = AnsibleModule(argument_spec={"name": {"type": "str"}}, supports_check_mode=True)
+assert module.check_mode, "the real module starts a stopped unit, and fails for a pattern without units"
 with open(os.environ["STATE"]) as file:
     started = json.load(file)
 module.exit_json(changed=False, start_time=started.get(module.params["name"], 1000.0))

@@ -12,6 +12,8 @@
     name: "{{ item }}"
   loop: "{{ [restart_unit] | flatten }}"
   register: __rolling_restart_units
+  check_mode: true # also accepts a pattern without units, as when no application uses PostgreSQL
+  changed_when: false # it only reads
 
 - name: Assign this host its position in the restart order
   ansible.builtin.group_by:
