@@ -36,5 +36,5 @@
     - name: Print the next steps
       ansible.builtin.debug:
         msg: >-
-          {{ inventory_hostname }} can be switched off. Its services start again at the next boot, or when you run site.yml. To install a new machine in
-          its place, run sutazai.platform.replace_host -e replace_host={{ inventory_hostname }}.
+          {{ inventory_hostname }} can be switched off. Its services start again at the next boot, or when you run sutazai.platform.site.
+          To install a new machine in its place, run sutazai.platform.replace_host -e replace_host={{ inventory_hostname }}.

@@ -29,7 +29,7 @@
         that: __rows | length == 0
         quiet: true
         fail_msg: >-
-          The live configuration differs from the inventory; see the table above. Run site.yml to apply the inventory, or update the inventory.
+          The live configuration differs from the inventory; see the table above. Run sutazai.platform.site to apply the inventory, or update the inventory.
           sutazai.platform.export writes the live configuration as variables.
       run_once: true # noqa: run-once[task] one verdict for all
       delegate_to: localhost

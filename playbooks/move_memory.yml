@@ -16,7 +16,7 @@
         - holds: "{{ celery_memory_password | default('') | length > 0 }}"
           otherwise: celery_memory_password is not set. Add a new password to the vault.
         - holds: "{{ ansible_limit is not defined and ansible_run_tags | list == ['all'] and ansible_skip_tags | length == 0 }}"
-          otherwise: The move must reconfigure every worker. Run move_memory.yml without --limit, --tags and --skip-tags.
+          otherwise: The move must reconfigure every worker. Run sutazai.platform.move_memory without --limit, --tags and --skip-tags.
       when: not item.holds
       tags: [always]
 
@@ -41,7 +41,7 @@
         that: groups['agents'] | difference(ansible_play_hosts) | length == 0
         fail_msg: >-
           No memory was moved, because the workers on {{ groups['agents'] | difference(ansible_play_hosts) | join(', ') }} may have the previous settings.
-          Fix these hosts and run move_memory.yml again.
+          Fix these hosts and run sutazai.platform.move_memory again.
         quiet: true
 
     - name: Move the memory from the first worker host

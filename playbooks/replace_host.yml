@@ -24,7 +24,7 @@
         __problem: >-
           {{ 'not set. Pass the host name with -e replace_host=HOST' if replace_host is not defined
              else "'" ~ replace_host ~ "', which is not in the inventory. Pass an inventory host name" if replace_host not in groups['all']
-             else "'" ~ replace_host ~ "', which is in " ~ __removed ~ '. Remove the host from that group, or run scale.yml' if __removed
+             else "'" ~ replace_host ~ "', which is in " ~ __removed ~ '. Remove the host from that group, or run sutazai.platform.scale' if __removed
              else "'" ~ replace_host ~ "', whose replacement needs " ~ __left_out ~ '. Run it without --limit' if __left_out
              else "'" ~ replace_host ~ "', whose replacement needs every step. Run it without --tags" if ansible_run_tags | list != ['all'] else '' }}
 

@@ -48,7 +48,8 @@
     - name: Print the next step
       ansible.builtin.debug:
         msg: >-
-          Keep clients away from the new platform. When it is up again, run rollback.yml -e migration_back_to={{ 1 if __in_phase_2 else 2 }}.
+          Keep clients away from the new platform.
+          When it is up again, run sutazai.platform.migrate.rollback -e migration_back_to={{ 1 if __in_phase_2 else 2 }}.
           That playbook fences the new platform{{ ', returns its messages,' if 'rabbitmq' in __migration_components else '' }} and reports the data
           that only the new platform has.
       vars:

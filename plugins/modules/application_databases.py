@@ -138,7 +138,7 @@ ARGUMENTS = {
 }
 NOT_CONFINED = (
     "pg_hba.conf has no rules for applications yet, so an application could connect to other databases. "
-    "Run site.yml, which applies the role patroni first."
+    "Run sutazai.platform.site, which applies the role patroni first."
 )
 
 

@@ -11,7 +11,7 @@ version_added: 0.2.0
 author: SutazAI platform team (@sutazai)
 description:
   - Runs one of the steps that P(sutazai.platform.recovery_plan#filter) returns, on the host that the step names.
-  - The steps override the clusters' protection against split brain, and can lose data. Use C(recover.yml), which checks the hosts first.
+  - The steps override the clusters' protection against split brain, and can lose data. Use C(sutazai.platform.recover), which checks the hosts first.
 options:
   cluster:
     description: Inventory group of the cluster.

@@ -109,7 +109,7 @@ def test_the_graph_moves_there_and_back_while_clients_write(servers: list[Neo4j]
 
     run("switch")
     new.query("CREATE (:OnlyNew)")
-    run("force", "switch", fails="Run rollback.yml first")
+    run("force", "switch", fails="Run sutazai.platform.migrate.rollback first")
     old.query("CREATE (:OnlyOld)")
     assert "OnlyNew" in run("-switch", "switch", fails="The new Neo4j has its own data")
     assert new.query("MATCH (n:OnlyNew) RETURN count(n)") == old.query("MATCH (n:OnlyOld) RETURN count(n)") == [[1]]

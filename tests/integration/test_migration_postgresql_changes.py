@@ -216,7 +216,7 @@ def test_a_release_is_carried_in_both_directions_under_writes(db: Database, monk
                 INSERT INTO log{number} VALUES ('twice'), ('twice'), (NULL); INSERT INTO part{number} VALUES ({number}00)""",
         )
         db.both(f'ALTER TABLE "Read.ings" ATTACH PARTITION part{number} FOR VALUES FROM ({number}00) TO ({number}99)')
-        db.refuses(step, "Bills.*is not replicated.*release.yml")
+        db.refuses(step, "Bills.*is not replicated.*sutazai.platform.migrate.release")
         with writing(db, source, f"UPDATE {bills} SET total = total + 1 WHERE id = (SELECT 1 + floor(random() * 500))"):
             assert db.run("release")["changed"]
         with pytest.raises(psycopg.Error, match=FENCED):

@@ -114,7 +114,7 @@ class Move:
         try:
             self.step(step)
         except Stopped as refusal:
-            if "release.yml" not in str(refusal) and "differ" not in str(refusal):
+            if "sutazai.platform.migrate.release" not in str(refusal) and "differ" not in str(refusal):
                 raise
             self.step("release")
             self.step(step)

@@ -344,7 +344,7 @@ def test_a_forced_rollback_keeps_and_reports_the_new_sides_writes(site: Site) ->
     site.fence("old").prove()
     site.fence("old").force()
     site.write("old", "notes", 100)
-    with pytest.raises(Stopped, match="Run rollback.yml first"):
+    with pytest.raises(Stopped, match="Run sutazai.platform.migrate.rollback first"):
         site.fence("old").close()
     assert f"1 missing records, such as ['{key(99)}']" in site.roll_back(forced=True)["says"][0]
     site.move().undo_copy()

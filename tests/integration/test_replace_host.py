@@ -58,7 +58,7 @@ def test_the_old_swarm_node_is_removed_unless_the_machine_has_joined(platform, s
         ({}, "--limit=node-1", "needs node-2, node-3"),
         ({}, "--extra-vars=broken=preflight", "preflight failed"),
         ({}, "--extra-vars=broken=redis", "redis failed"),
-        ({"healthy": False}, "--limit=all", "run recover.yml"),
+        ({"healthy": False}, "--limit=all", "run sutazai.platform.recover"),
     ],
 )
 def test_a_failed_check_removes_nothing(platform, state, option, message):

@@ -76,3 +76,9 @@ def test_the_pages_that_messages_name_exist():
 def test_the_index_links_to_every_page():
     pages = {page.removeprefix("docs/") for page in PAGES} - {"README.md", "index.md"}
     assert_none(sorted(page for page in pages if f"]({page})" not in text_of("docs/index.md")))
+
+
+def test_messages_name_playbooks_as_users_run_them() -> None:
+    sources = [name for name in tracked() if re.match(r"plugins/|playbooks/|roles/\w+/(tasks|meta)/", name)]
+    as_file = re.compile(r"^[^#\n]*\b[Rr]un\s+`?([\w/]+\.yml)", re.M)
+    assert_none(f"{name}: {playbook}" for name in sources for playbook in as_file.findall(text_of(name)))

@@ -33,7 +33,7 @@
         fail_msg: >-
           {{ replace_host }} is still a healthy member of all its clusters. Nothing was changed.
           To replace the machine, first run sutazai.platform.drain_host and
-          switch it off. Then start the new machine and run this playbook again. To resume an interrupted replacement, run site.yml.
+          switch it off. Then start the new machine and run this playbook again. To resume an interrupted replacement, run sutazai.platform.site.
       run_once: true # noqa: run-once[task] the same for all
     - name: Report that the new machine has already joined Consul
       ansible.builtin.debug:

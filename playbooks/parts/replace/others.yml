@@ -35,4 +35,4 @@
           ansible.builtin.assert:
             that: __replace_managers.healthy
             quiet: true
-            fail_msg: "{{ __replace_managers.problems | join(' ') }} If several hosts are lost, run recover.yml. Nothing was changed."
+            fail_msg: "{{ __replace_managers.problems | join(' ') }} If several hosts are lost, run sutazai.platform.recover. Nothing was changed."

@@ -16,7 +16,7 @@ SIDES = ("on the old server", "on the new server")
 SINCE = ("at the switch", "now")
 LOST_STATE = (
     "The old Neo4j is fenced and the new one has other data, but the new host records no switch. Restore the file "
-    "neo4j-new.json in migration_neo4j_directory. To open the old server without the new server's writes, run force_rollback.yml."
+    "neo4j-new.json in migration_neo4j_directory. To open the old server without the new server's writes, run sutazai.platform.migrate.force_rollback."
 )
 
 
@@ -50,7 +50,7 @@ def database_problems(old: Survey, new: Survey) -> list[str]:
         found.append(
             f"The new Neo4j has its own data ({described(new['content'])}), which the migration never overwrites. Save "
             "that data, then delete the nodes, constraints and indexes."
-            + (" Run site.yml first, which makes the server writable." if new["read_only"] else "")
+            + (" Run sutazai.platform.site first, which makes the server writable." if new["read_only"] else "")
         )
     return found
 
@@ -80,9 +80,11 @@ def entries(old: Survey, new: Survey, leave: Sequence[str]) -> list[Entry]:
 
 def require_unchanged(old: Survey, new: Survey) -> None:
     if found := differences(new["baseline"], old["content"], SINCE):
-        raise Stopped(f"The old Neo4j has changed since the switch: {found}. Run rollback.yml.")
+        raise Stopped(f"The old Neo4j has changed since the switch: {found}. Run sutazai.platform.migrate.rollback.")
     if not old["read_only"]:
-        raise Stopped("The old Neo4j is no longer read-only. Make it read-only again, or run rollback.yml.")
+        raise Stopped(
+            "The old Neo4j is no longer read-only. Make it read-only again, or run sutazai.platform.migrate.rollback."
+        )
 
 
 def transfer(content: Content) -> dict[str, Any]:
@@ -93,7 +95,7 @@ def forward(step: str, old: Survey, new: Survey, leave: Sequence[str]) -> dict[s
     if new["stage"] == "ended":
         return {}
     if old["fence"] == "forced":
-        raise Stopped("A forced rollback has opened the old Neo4j. Run rollback.yml first.")
+        raise Stopped("A forced rollback has opened the old Neo4j. Run sutazai.platform.migrate.rollback first.")
     inventory.refuse_blockers(entries(old, new, leave))
     if step == "examine":
         return {"says": [f"The graph ({described(old['content'])}) can be migrated."], "evidence": size(old["content"])}
@@ -128,7 +130,7 @@ def backward(step: str, old: Survey, new: Survey) -> dict[str, Any]:
     if old["content"] != new["baseline"]:
         raise Stopped(
             f"Both Neo4j servers have changed since the switch: {differences(old['content'], new['content'], SIDES)}. "
-            "To keep both graphs as they are, run force_rollback.yml and then rollback.yml."
+            "To keep both graphs as they are, run sutazai.platform.migrate.force_rollback and then sutazai.platform.migrate.rollback."
         )
     inventory.refuse_blockers(Entry("database", "", "blocking", problem) for problem in database_problems(old, new))
     return transfer(new["content"])

@@ -146,5 +146,5 @@ class Server:
             self.open("forced")
         return [
             f"Writes to the new server since {since} are missing on {title}. They are not replicated.",
-            f"{'Opened' if confirmed else 'A confirmed forced rollback opens'} {title}. Run rollback.yml when the new side is back.",
+            f"{'Opened' if confirmed else 'A confirmed forced rollback opens'} {title}. Run sutazai.platform.migrate.rollback when the new side is back.",
         ]

@@ -48,7 +48,7 @@ def is_forced(old: Side) -> bool:
 def refuse_forced(old: Session) -> None:
     if read_note(old, FORCED):
         raise Stopped(
-            "A forced rollback has separated the old and the new database. Run rollback.yml -e migration_back_to=0, "
+            "A forced rollback has separated the old and the new database. Run sutazai.platform.migrate.rollback -e migration_back_to=0, "
             "save the rows that only the new server has, empty its tables, and start again with phase 1."
         )
 

@@ -92,7 +92,7 @@ def force(back: Way, given: Mapping[str, Any], check: bool) -> dict[str, Any]:
             raise Stopped("Cannot roll back: the old server was retired and no longer receives changes.")
         if old.rows(CONNECTED, (back.name,)):
             raise Stopped(
-                "The old server is still replicating from the new server, so both servers would accept writes. Run rollback.yml "
+                "The old server is still replicating from the new server, so both servers would accept writes. Run sutazai.platform.migrate.rollback "
                 "instead. If the new server has just failed, wait for wal_receiver_timeout (60 s by default) and run this again."
             )
         last = json.loads(noted) if noted else last_change(old, back)
@@ -112,7 +112,7 @@ def force(back: Way, given: Mapping[str, Any], check: bool) -> dict[str, Any]:
     poolers.resume()
     says.append(
         "The old server accepts writes. The new server accepts writes too when it comes back: keep clients away from it, and run "
-        "rollback.yml as soon as it is up."
+        "sutazai.platform.migrate.rollback as soon as it is up."
     )
     return {"changed": bool(closed), "done": True, "says": says, "evidence": last}
 

@@ -95,7 +95,7 @@ class Move:
         if self.new.find("/api/shovels") is None:
             reason = (
                 "The shovel plugins are not enabled on the new broker. Add rabbitmq_shovel and "
-                "rabbitmq_shovel_management to rabbitmq_plugins, and run `site.yml --tags rabbitmq`."
+                "rabbitmq_shovel_management to rabbitmq_plugins, and run `sutazai.platform.site --tags rabbitmq`."
             )
             entries.append(Entry("plugin", "rabbitmq_shovel", "blocking", reason))
         return [*entries, *(entry for _vhost, inventory in found for entry in inventory.entries)]
@@ -376,7 +376,7 @@ class Move:
                 says.append(f"The shovels can no longer read from the virtual host {old.vhost!r}.")
         says.append(
             f"Messages that wait on the new cluster are missing on the old broker. These queues may be affected: {some(queues, 50)}. "
-            "Move all clients to the old broker. When the new cluster is back, rollback.yml -e migration_back_to=1 "
+            "Move all clients to the old broker. When the new cluster is back, sutazai.platform.migrate.rollback -e migration_back_to=1 "
             "shovels the missing messages back."
         )
         return {"says": says, "evidence": {"queues": queues}}

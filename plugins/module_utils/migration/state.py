@@ -113,7 +113,7 @@ def refusals(state: Mapping[str, Any], steps: Sequence[Step], phase: int, todo: 
     elif later:
         found.append(
             f"Phase {phase} cannot be repeated, because a later phase has started ({told(state, later[0])}). "
-            f"Roll back first: rollback.yml -e migration_back_to={phase}."
+            f"Roll back first: sutazai.platform.migrate.rollback -e migration_back_to={phase}."
         )
     return found
 

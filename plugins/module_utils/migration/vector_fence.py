@@ -64,7 +64,7 @@ class Fence:
         self._require_commands()
         if self.state["status"] == "forced":
             raise Stopped(
-                f"A forced rollback opened {self.store.api.title} at {self.state['since']}. Run rollback.yml first."
+                f"A forced rollback opened {self.store.api.title} at {self.state['since']}. Run sutazai.platform.migrate.rollback first."
             )
         if self.state["status"] == "open":
             # A write that fails later proves nothing unless the same write succeeds now.
@@ -125,5 +125,5 @@ class Fence:
         self.open("forced")
         return [
             f"Writes to the new server since {since} are missing on {title}. They are not replicated.",
-            f"{'A confirmed forced rollback opens' if self.check else 'Opened'} {title}. Run rollback.yml when the new side is back.",
+            f"{'A confirmed forced rollback opens' if self.check else 'Opened'} {title}. Run sutazai.platform.migrate.rollback when the new side is back.",
         ]

@@ -90,7 +90,7 @@ class Move:
         ):
             raise Stopped(
                 f"{self.old.api.title} is fenced, but the migration state {self.state.path} is missing. Restore that "
-                "directory. To open the old server without the new server's writes, run force_rollback.yml."
+                "directory. To open the old server without the new server's writes, run sutazai.platform.migrate.force_rollback."
             )
 
     def _reserved(self, name: str) -> bool:
@@ -109,7 +109,7 @@ class Move:
         if self._reserved(name):
             return "has a name that is reserved for the platform's agent memory"
         if self.given["shards"] > 1:
-            return f"would be moved between the platform's shards by scale_memory.yml. Set {self.prefix}_new_url"
+            return f"would be moved between the platform's shards by sutazai.platform.scale_memory. Set {self.prefix}_new_url"
         if conflicts := taken & {name, *self.old.settings(name)["aliases"]}:
             return f"needs the name {min(conflicts)!r}, which the new server already uses. Remove that name there"
         return self.old.unsupported(name)
@@ -139,7 +139,9 @@ class Move:
 
     def _movable(self) -> list[str]:
         if self.given["forced"]:
-            raise Stopped(f"A forced rollback has opened {self.old.api.title}. Run rollback.yml first.")
+            raise Stopped(
+                f"A forced rollback has opened {self.old.api.title}. Run sutazai.platform.migrate.rollback first."
+            )
         entries = self.inventory()
         inventory.refuse_blockers(entries)
         return [entry.name for entry in entries if (entry.kind, entry.status) == ("collection", "moved")]

@@ -85,7 +85,7 @@ class Cluster:
         if limits + reserved > allowed:
             yield (
                 f"PostgreSQL accepts {allowed} connections, but the applications may open {limits} and the platform "
-                f"needs {reserved} (application_postgresql_reserved_connections). Run site.yml with "
+                f"needs {reserved} (application_postgresql_reserved_connections). Run sutazai.platform.site with "
                 f"patroni_max_connections at {limits + reserved} or more, or lower "
                 "application_postgresql_max_connections."
             )

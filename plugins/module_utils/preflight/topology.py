@@ -198,7 +198,7 @@ def removed_servers(inventory: Inventory) -> list[Problem]:
                     inventory.group_where("consul_servers_removed"),
                     f"Remove the host from {name_list(others)} first. To convert the server to a Consul client: (1) "
                     "List the host only in consul_servers_removed. (2) Run sutazai.platform.scale_discovery. (3) Move "
-                    "the host to its other groups. (4) Run site.yml.",
+                    "the host to its other groups. (4) Run sutazai.platform.site.",
                     (host.name,),
                 )
             )

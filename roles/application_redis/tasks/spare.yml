@@ -25,4 +25,4 @@
       ansible.builtin.fail:
         msg: >-
           The Redis of {{ __application_redis_spare.results | select('failed') | map(attribute='item') | join(', ') }} is not fully available without
-          {{ application_redis_spared_member }}. Start its servers and sentinels on the other hosts. If several hosts are lost, run recover.yml.
+          {{ application_redis_spared_member }}. Start its servers and sentinels on the other hosts. If several hosts are lost, run sutazai.platform.recover.

@@ -262,7 +262,7 @@ argument_specs:
       celery_memory_store:
         description:
           - Where agent memory is stored. New inventories set V(postgresql). With V(chroma) and no shards, agent memory is disabled.
-          - V(chroma_to_postgresql) uses both stores while C(move_memory.yml) moves the data.
+          - V(chroma_to_postgresql) uses both stores while C(sutazai.platform.move_memory) moves the data.
         type: str
         choices: [chroma, postgresql, chroma_to_postgresql]
         default: chroma

@@ -19,7 +19,7 @@
     - holds: "{{ celery_memory_abandon | bool or not __celery_hides_memory }}"
       otherwise: >-
         celery_memory_store is {{ celery_memory_store }}, but the workers use {{ __celery_former_store }}, so agents would no longer find their passages.
-        {{ 'Set it to chroma_to_postgresql and run move_memory.yml (docs/run/workers.md).' if __celery_former_store == 'chroma'
+        {{ 'Set it to chroma_to_postgresql and run sutazai.platform.move_memory (docs/run/workers.md).' if __celery_former_store == 'chroma'
         else 'Set it back to ' ~ __celery_former_store ~ '.' }} To give up the passages, run once with -e celery_memory_abandon=true.
   loop_control:
     label: "{{ 'passed' if item.holds else item.otherwise | truncate(60) }}"

@@ -12,5 +12,5 @@
   ansible.builtin.debug:
     msg: >-
       All agent memory is in PostgreSQL. This run moved {{ __celery_moved.stdout_lines | select('match', 'moved ') | length }} agents.
-      Set celery_memory_store to postgresql and run site.yml.
+      Set celery_memory_store to postgresql and run sutazai.platform.site.
   when: not ansible_check_mode

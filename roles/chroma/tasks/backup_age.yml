@@ -17,7 +17,7 @@
   check_mode: false
   register: __chroma_waiting
 
-- name: Add the missing restore to the problems that status.yml reports
+- name: Add the missing restore to the problems that sutazai.platform.status reports
   ansible.builtin.set_fact:
     __chroma_backup_age: "{{ __chroma_backup_age | combine({'problems': [__chroma_needs_restore]}, list_merge='append') }}"
   when: __chroma_waiting.status == 200

@@ -17,7 +17,7 @@
         fail_msg: >-
           The load balancers sign with a key that is not in {{ platform_state_directory }}/identity.keys, so the agents would reject every request. Replace
           that file with the copy from the controller that deployed the platform. If the key is lost, set platform_identity_keys to a list with a new key,
-          and run site.yml.
+          and run sutazai.platform.site.
         quiet: true
 
 - name: Install the public keys of the JWT issuers

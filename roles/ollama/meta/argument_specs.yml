@@ -207,7 +207,9 @@ argument_specs:
         type: str
         default: ollama
       ollama_wait_seconds:
-        description: Time to wait for Ollama to load the model and respond, in seconds. With V(0), as in C(status.yml), verification skips the chat templates.
+        description: >-
+          Time to wait for Ollama to load the model and respond, in seconds.
+          With V(0), as in C(sutazai.platform.status), verification skips the chat templates.
         type: int
         default: 120
   verify:

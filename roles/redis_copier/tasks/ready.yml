@@ -20,7 +20,7 @@
     that: __redis_copier_ready.stdout | default('') | length > 0 or (redis_copier_next_step == 'end' and not __redis_copier_login.stat.exists)
     quiet: true
     fail_msg: >-
-      {{ 'The Redis copier is not installed, or is from an earlier release. Run cache.yml with --tags redis_copier.'
+      {{ 'The Redis copier is not installed, or is from an earlier release. Run sutazai.platform.cache with --tags redis_copier.'
          if not __redis_copier_login.stat.exists or 'invalid choice' in __redis_copier_ready.stderr | default('')
          else 'The Redis copier cannot query both sides: ' ~ __redis_copier_ready.stderr | default('') }}
 

@@ -22,7 +22,7 @@
     quiet: true
     fail_msg: >-
       These certificates expire within migration_parallel_days ({{ __migration_parallel_days }}): {{ __ending | join(', ') }}. Renew them first.
-      For the new platform's certificates, use rotate_secrets.yml.
+      For the new platform's certificates, use sutazai.platform.rotate_secrets.
   vars:
     __ending: >-
       {%- set found = [] -%}

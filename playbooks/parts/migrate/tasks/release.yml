@@ -3,7 +3,9 @@
   ansible.builtin.assert:
     that: __replicated | length > 0
     quiet: true
-    fail_msg: Neither PostgreSQL, Redis nor RabbitMQ is being replicated. Run release.yml only after phase 1 and before finish.yml.
+    fail_msg: >-
+      Neither PostgreSQL, Redis nor RabbitMQ is being replicated.
+      Run sutazai.platform.migrate.release only after phase 1 and before sutazai.platform.migrate.finish.
   vars: &replicated
     __steps: "{{ __migration.state.steps }}"
     __replicated: "{{ __migration_replicated | select('in', __migration_components) }}"

@@ -30,7 +30,7 @@
         quiet: true
         fail_msg: >-
           haproxy_proxies does not include {{ __migration_traffic.address }}, so the load balancers would rate-limit all clients of the old gateway as one
-          client. Add the address to haproxy_proxies in the new platform's inventory, and run `site.yml --tags haproxy`.
+          client. Add the address to haproxy_proxies in the new platform's inventory, and run `sutazai.platform.site --tags haproxy`.
       loop: "{{ __migration_traffic_balancers }}"
 
 - name: Check that the new agents can write to Redis while both platforms run

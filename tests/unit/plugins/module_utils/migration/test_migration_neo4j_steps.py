@@ -63,7 +63,7 @@ def test_each_state_has_one_next_action(step: str, old: dict, new: dict, work: s
         ("switch", {"databases": ["second"]}, {}, "add database:second"),
         ("switch", {"users": ["app"]}, {}, "add user:app"),
         ("end", FENCED | {"plugins": ["apoc"]}, SWITCHED, "add plugin:apoc"),
-        ("switch", {"fence": "forced"}, SWITCHED, "Run rollback.yml first"),
+        ("switch", {"fence": "forced"}, SWITCHED, "Run sutazai.platform.migrate.rollback first"),
         ("end", {}, {}, "records no switch"),
         ("end", FENCED | {"content": C}, SWITCHED, "changed since the switch.*Person.*different content"),
         ("end", {}, SWITCHED, "no longer read-only"),
@@ -72,7 +72,7 @@ def test_each_state_has_one_next_action(step: str, old: dict, new: dict, work: s
         ("-switch", FENCED, SWITCHED | {"version": "5.27.0"}, "same minor version"),
         ("-switch", FENCED, {"content": B}, "records no switch. Restore the file"),
         ("end", FENCED, {"content": B}, "records no switch. Restore the file"),
-        ("switch", {}, FENCED | {"content": B}, "has its own data.*Run site.yml first"),
+        ("switch", {}, FENCED | {"content": B}, "has its own data.*Run sutazai.platform.site first"),
         ("-end", FENCED, SWITCHED | {"stage": "ended"}, "was retired"),
     ],
 )
