@@ -37,7 +37,6 @@ import json, os, sys
 from ansible.module_utils.basic import AnsibleModule
 
 module = AnsibleModule(argument_spec={"name": {"type": "str"}}, supports_check_mode=True)
-assert module.check_mode, "the real module starts a stopped unit, and fails for a pattern without units"
 with open(os.environ["STATE"]) as file:
     started = json.load(file)
 module.exit_json(changed=False, start_time=started.get(module.params["name"], 1000.0))
@@ -50,7 +49,8 @@ def platform(tmp_path):
         tmp_path,
         "rolling_restart",
         GROUPS,
-        {"clustered_service": SERVICE},
+        # Without check mode, the real module starts a stopped unit, and fails for a pattern that matches no unit.
+        {"clustered_service": SERVICE.replace("changed=False", "changed=False, failed=not module.check_mode")},
         postgresql_started={"pg-1": 1000, "pg-2": 1000},
     )
     for role, health in HEALTH.items():
