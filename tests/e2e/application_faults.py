@@ -23,12 +23,13 @@ STORE_CLIENTS = ("redis", "celery", "psycopg", "pika", "ollama")
 @dataclass
 class Requests:
     edge: Edge
+    pause_seconds: float
     releases: list[str] = field(default_factory=list)
     retried: int = 0
     failed: list[object] = field(default_factory=list)
 
     def send(self, method: str, stop: threading.Event) -> None:
-        while not stop.wait(0.2):
+        while not stop.wait(self.pause_seconds):
             status, body = self.edge.request(method, API)
             if status != 200:
                 print(f"{time.strftime('%T')} {method} is retried after {status} {body[:100]}")
@@ -50,9 +51,9 @@ class Requests:
 
 
 @contextlib.contextmanager
-def load():
+def load(pause_seconds: float = 0.2):
     """Two clients send GET and two send POST. Each retries a failed request once."""
-    requests, stop = Requests(clients(timeout_seconds=20).edge), threading.Event()
+    requests, stop = Requests(clients(timeout_seconds=20).edge, pause_seconds), threading.Event()
     threads = [threading.Thread(target=requests.send, args=(method, stop)) for method in ("GET", "POST") * 2]
     for thread in threads:
         thread.start()

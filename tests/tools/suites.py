@@ -197,8 +197,15 @@ SUITES = {
             *(stages.CURL, stages.SECOND_RUN),
         ),
     ),
+    "upgrade-applications": Suite(
+        "Three hosts with applications and a bucket: an upgrade from the last release under load",
+        PLATFORM,
+        [REMOVE_LAB],
+        lambda: [pytest("from the last release", "-s", "tests/e2e/upgrade_three_hosts.py", show=True)],
+        (*dependencies.LAB, "restic", "seaweedfs"),
+    ),
     "upgrade": Suite(
-        "An upgrade from each released commit under load",
+        "27 hosts: an upgrade from each released commit under load",
         PLATFORM,
         [REMOVE_LAB],
         lambda: [pytest("from the released commit", "-s", "tests/e2e/upgrade.py", show=True)],
