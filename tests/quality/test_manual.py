@@ -79,6 +79,8 @@ def test_the_index_links_to_every_page():
 
 
 def test_messages_name_playbooks_as_users_run_them() -> None:
-    sources = [name for name in tracked() if re.match(r"plugins/|playbooks/|roles/\w+/(tasks|meta)/", name)]
+    sources = [
+        name for name in tracked() if re.match(r"plugins/|playbooks/|runtime/src/|roles/\w+/(tasks|meta)/", name)
+    ]
     as_file = re.compile(r"^[^#\n]*\b[Rr]un\s+`?([\w/]+\.yml)", re.M)
     assert_none(f"{name}: {playbook}" for name in sources for playbook in as_file.findall(text_of(name)))

@@ -250,7 +250,7 @@ def reach(roles: list[str]) -> list[str]:
     for role in roles:
         tasks = CHECKOUT / "roles" / role / "tasks"
         rows.append([f"`{role}`", *("x" if (tasks / f"{entry}.yml").exists() else "" for entry in PLAYBOOKS)])
-    text = "Each playbook applies to the roles that have its entry point. `site.yml --tags <role>` applies any role."
+    text = "Each playbook applies to the roles that have its entry point. `sutazai.platform.site --tags <role>` applies any role."
     return [
         "",
         "## Playbooks by role",

@@ -36,7 +36,7 @@ report = functools.partial(print, flush=True)
 def run(command: str, settings: MemorySettings, database: Database) -> None:
     if command == "check-moved":
         if not database.read(is_moved):
-            raise Refused("the move from Chroma is not complete. Run move_memory.yml")
+            raise Refused("the move from Chroma is not complete. Run sutazai.platform.move_memory")
     elif command == "move":
         if settings.store != "chroma_to_postgresql" or not settings.shards:
             raise CannotStart("the move needs SUTAZAI_MEMORY_STORE=chroma_to_postgresql and SUTAZAI_MEMORY_SHARDS")

@@ -62,7 +62,9 @@ def _collections(shards: Shards) -> list[tuple[Owner, Collection]]:
         for collection in server.collections():
             if owner := owner_of(collection.name.removesuffix(COPY)):
                 if owner in found or collection.name.endswith(COPY):
-                    raise Refused(f"the rebalancing of {collection.name} is incomplete. Run scale_memory.yml first")
+                    raise Refused(
+                        f"the rebalancing of {collection.name} is incomplete. Run sutazai.platform.scale_memory first"
+                    )
                 found[owner] = collection
     return list(found.items())
 

@@ -32,7 +32,7 @@ def _unlisted(parts: Parts, side: str, call: Callable[..., Any]) -> list[str]:
     numbers = [int(name[2:]) for name in info(call("INFO", "keyspace")) if name[2:].isdecimal()]
     return [
         f"Database {number} of the {side} has keys, but is not copied. Add it to redis_copier_databases, or add "
-        f"database:{number} to redis_copier_leave. Then run cache.yml with --tags redis_copier."
+        f"database:{number} to redis_copier_leave. Then run sutazai.platform.cache with --tags redis_copier."
         for number in numbers
         if number not in known
     ]

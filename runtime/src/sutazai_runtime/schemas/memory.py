@@ -124,7 +124,7 @@ def plain(task: TaskRequest) -> TaskRequest:
 def memory_here(backend: Backend) -> MemoryStore:
     if backend.memory is None:
         raise Refused(
-            "agent memory is not configured. Set celery_memory_store to postgresql (docs/run/workers.md#agent-memory) and run site.yml"
+            "agent memory is not configured. Set celery_memory_store to postgresql (docs/run/workers.md#agent-memory) and run sutazai.platform.site"
         )
     return backend.memory
 

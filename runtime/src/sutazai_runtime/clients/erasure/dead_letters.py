@@ -51,7 +51,7 @@ def erase_dead_letters(app: Celery, queue: str, history_queue: str, scope: Scope
         except AccessRefused as error:
             raise CannotErase(
                 f"the workers' RabbitMQ user cannot read the queue {queue}. "
-                "Add the queue to the user's `read` permission in rabbitmq_users, and run site.yml"
+                "Add the queue to the user's `read` permission in rabbitmq_users, and run sutazai.platform.site"
             ) from error
         except NotFound as error:
             raise CannotErase(
