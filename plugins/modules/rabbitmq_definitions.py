@@ -33,6 +33,7 @@ attributes:
   diff_mode: {support: full, description: Lists the added and overwritten objects.}
 notes:
   - Runs C(rabbitmqctl) on this host, which must be a cluster node.
+  - Auto-delete queues and exchanges, and queues that expire within 10 minutes, are imported but not verified.
 seealso:
   - module: sutazai.platform.backup_files_info
 """
@@ -132,10 +133,11 @@ def messages(tool: CommandLine, vhosts: list[str]) -> int:
 
 
 def wait_for(module: AnsibleModule, tool: CommandLine, wanted: dict) -> list[str]:
-    """What isn't there or differs after all that time. rabbitmqctl calls the import asynchronous."""
+    """Waits for the asynchronous import, and returns the lasting objects that are still missing or different."""
     deadline = time.monotonic() + IMPORT_SECONDS
     while True:
-        compared = model.compare(live(module, tool), wanted)
+        now = live(module, tool)
+        compared = model.compare(now, model.lasting(wanted, now))
         left = compared["added"] + compared["overwritten"]
         if not left or time.monotonic() > deadline:
             return left

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 
 from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.topology import POLICIES, version_of
@@ -27,6 +28,8 @@ LEFT_ALONE = {
 OWN_PARAMETERS = {"internal_cluster_id", "cluster_name"}
 #: So the settings begin by which policies mirror classic queues.
 MIRRORING = "ha-"
+#: A queue with this expiry or a shorter one may be deleted before an import is verified.
+SHORT_EXPIRY_MS = 600_000
 
 
 def indexed(definitions: Mapping, kind: str) -> dict[tuple, dict]:
@@ -77,6 +80,50 @@ def importable_policies(definitions: Mapping, live: Mapping) -> list[dict]:
         elif known:
             policies.append({**entry, "definition": known})
     return policies
+
+
+def _is_short(expiry: object) -> bool:
+    return isinstance(expiry, int) and expiry <= SHORT_EXPIRY_MS
+
+
+def _expires_by(policy: Mapping, queue: Mapping) -> bool:
+    if policy["vhost"] != queue["vhost"] or not _is_short(dict(policy.get("definition") or {}).get("expires")):
+        return False
+    try:
+        return bool(re.search(policy["pattern"], queue["name"]))
+    except re.error:  # RabbitMQ accepts patterns that Python does not
+        return False
+
+
+def lasting(wanted: Mapping, live: Mapping) -> dict:
+    """The definitions without the queues and exchanges that RabbitMQ may soon delete by itself, and without their bindings."""
+    policies = list(live.get("policies") or []) + [
+        {**dict(each["value"]), "vhost": each["vhost"]}
+        for each in live.get("parameters") or []
+        if each["component"] == "operator_policy"
+    ]
+    queues, exchanges = indexed(wanted, "queues"), indexed(wanted, "exchanges")
+    temporary = {
+        "exchange": {key for key, exchange in exchanges.items() if exchange.get("auto_delete")},
+        "queue": {
+            key
+            for key, queue in queues.items()
+            if queue.get("auto_delete")
+            or _is_short((queue.get("arguments") or {}).get("x-expires"))
+            or any(_expires_by(policy, queue) for policy in policies)
+        },
+    }
+    return {
+        **wanted,
+        "queues": [each for key, each in queues.items() if key not in temporary["queue"]],
+        "exchanges": [each for key, each in exchanges.items() if key not in temporary["exchange"]],
+        "bindings": [
+            each
+            for each in wanted.get("bindings") or []
+            if (each["vhost"], each["source"]) not in temporary["exchange"]
+            and (each["vhost"], each["destination"]) not in temporary[each["destination_type"]]
+        ],
+    }
 
 
 def says_the_same(kind: str, live: Mapping, wanted: Mapping) -> bool:

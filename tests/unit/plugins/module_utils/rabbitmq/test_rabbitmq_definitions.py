@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import pytest
 from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.definitions import compare, importable, refusal
+from ansible_collections.sutazai.platform.plugins.modules import rabbitmq_definitions
 
 LIVE = {
     "users": [{"name": "admin", "password_hash": "a"}, {"name": "new", "password_hash": "n"}],
@@ -113,3 +115,28 @@ def test_mirrored_queues_are_left_behind_where_there_are_none():
     assert importable({"policies": policies}, {"rabbitmq_version": "3.10.8"})["policies"] == policies
     left = importable({"policies": policies}, {"rabbitmq_version": "4.0.5"})["policies"]
     assert left == [policy("short", "queues", expires=9)]
+
+
+def test_only_objects_that_rabbitmq_deletes_by_itself_may_be_missing(monkeypatch: pytest.MonkeyPatch) -> None:
+    expiry = {"vhost": "/", "name": "expiry", "pattern": "^by-policy", "definition": {"expires": 500}}
+    operator = {"vhost": "/", "component": "operator_policy", "value": {**expiry, "pattern": "^by-operator"}}
+    others = [{**expiry, "vhost": "other", "pattern": ""}, {**expiry, "name": "pcre", "pattern": r"\p{Lu}"}]
+    live = {**LIVE, "policies": [expiry, *others], "parameters": [operator]}
+    queues = {
+        "short": {"arguments": {"x-expires": 500}},
+        "long": {"arguments": {"x-expires": 86_400_000}},
+        "auto": {"auto_delete": True},
+        **{name: {} for name in ("by-policy", "by-operator", "lost")},
+    }
+    wanted = {
+        "queues": [{"vhost": "/", "name": name, **more} for name, more in queues.items()],
+        "exchanges": [{"vhost": "/", "name": "replies", "auto_delete": True}],
+        "bindings": [
+            {"vhost": "/", "source": source, "destination_type": "queue", "destination": name}
+            for source, name in (("x", "short"), ("x", "lost"), ("replies", "lost"))
+        ],
+    }
+    monkeypatch.setattr(rabbitmq_definitions, "live", lambda *_: live)
+    monkeypatch.setattr(rabbitmq_definitions, "IMPORT_SECONDS", -1)
+    missing = rabbitmq_definitions.wait_for(None, None, wanted)
+    assert missing == ["queue / long", "queue / lost", "binding / x queue lost"]
