@@ -29,7 +29,7 @@
       sutazai.platform.preflight_host:
         ports: "{{ __preflight_plan.ports | map(attribute='port') | list }}"
         directories: "{{ (__preflight_plan.retention | default({})).values() | map(attribute='directory') | list }}"
-        roles: "{{ __preflight_roles | select('in', __preflight_stores) | list if __preflight_stores_only | default(false) else __preflight_roles }}"
+        roles: "{{ __preflight_plan.download_roles | default([]) }}"
         virtual_address: "{{ __preflight_plan.look.virtual_address | default(omit) }}"
         certificates: "{{ __preflight_plan.look.certificates | default(omit) }}"
         consul: "{{ __preflight_plan.look.consul | default(omit) }}"
@@ -38,8 +38,6 @@
         postgresql: "{{ __preflight_plan.look.postgresql | default(omit) }}"
       vars:
         __preflight_plan: "{{ __preflight_inventory.plan[inventory_hostname] | default({'ports': [], 'look': {}}) }}"
-        __preflight_roles: "{{ __preflight_plan.download_roles | default([]) }}"
-        __preflight_stores: [consul, chroma, qdrant, neo4j] # rebuild.yml restores their data even if other downloads are missing
       register: __preflight_host
       # What can't be reached is a finding, as is what can't be examined; the next task reports it together with the others.
       ignore_unreachable: true

@@ -36,6 +36,10 @@
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
 
+- name: Check the inventory and the hosts
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {ansible_pipelining: true, __preflight_restoring: true}
+
 - name: Record that the rebuild has started
   hosts: all
   become: true
@@ -48,9 +52,6 @@
         files: [{path: "{{ __begun }}", state: directory, mode: "0700"}]
 
 # Only the stores are installed before the restore. So no client sees an empty store, and the restore needs no image.
-- name: Check the inventory and the hosts
-  ansible.builtin.import_playbook: preflight.yml
-  vars: {ansible_pipelining: true, __preflight_stores_only: true, __preflight_restoring: true}
 - name: Prepare every host
   ansible.builtin.import_playbook: base.yml
   vars: &connection {ansible_pipelining: true}

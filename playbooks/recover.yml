@@ -61,7 +61,9 @@
   tasks:
     - name: List the applications' Redis servers
       ansible.builtin.include_role: {name: sutazai.platform.application_redis, tasks_from: logins}
-      when: "'application_redis' in group_names and applications | default([], true) | length > 0"
+      when:
+        - "'application_redis' in group_names and applications | default([], true) | length > 0"
+        - groups['application_redis'] | intersect(__lost) | length > 0 # the list needs the Compose files
 
     - name: Read each host's state in its clusters
       sutazai.platform.recovery_info:

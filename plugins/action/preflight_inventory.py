@@ -39,6 +39,11 @@ from ansible_collections.sutazai.platform.plugins.module_utils.preflight.model i
     owning_role,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight.plan import plan
+from ansible_collections.sutazai.platform.plugins.module_utils.preflight.restoring import (
+    as_warning,
+    can_wait,
+    store_roles,
+)
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight.roles import read_roles
 from ansible_collections.sutazai.platform.plugins.plugin_utils.application_inputs import native, planned
 from ansible_collections.sutazai.platform.plugins.plugin_utils.compiled_templates import compile_once
@@ -59,13 +64,6 @@ LOGIN = ("ansible_user", "ansible_ssh_user", *PIPELINING)
 
 #: An expression that only names another variable; resolved without compiling it, which matters with a thousand hosts.
 REFERENCE = re.compile(r"^\{\{\s*([a-zA-Z_]\w*)\s*\}\}$")
-
-#: The stores, and the roles that prepare their hosts. A rebuild checks the rules of offsite when it first reads the bucket.
-RESTORE_ROLES = frozenset(
-    {"base", "pki", "firewall", "consul", "rabbitmq", "redis", "redis_copier"}
-    | {"patroni", "pgbouncer", "pgbackrest", "chroma", "qdrant", "neo4j"}
-)
-STOPS_LATER = "The data is restored first, and then this problem stops the run."
 
 
 class Collector:
@@ -140,13 +138,12 @@ class Collector:
         for name, host in inventory.hosts.items() if not tier.blocking(inventory) else ():
             shared = {"ansible_facts": host.facts or no_facts, "hostvars": self.hostvars, "groups": inventory.groups}
             variables = {**self.variables[name], **shared}
-            later = tuple(role for role in host.roles if restoring and role not in RESTORE_ROLES)
+            later = tuple(role for role in host.roles if restoring and role not in store_roles(host))
             required.check(replace(host, roles=tuple(role for role in host.roles if role not in later)), variables)
             optional.check(replace(host, roles=later), variables)
-        warnings += [
-            replace(problem, warning=True, remedy=f"{problem.remedy} {STOPS_LATER}".strip())
-            for problem in optional.problems(problems)
-        ]
+        postponed = can_wait(inventory, problems) if restoring else []
+        warnings += map(as_warning, postponed + optional.problems(problems))
+        problems = [problem for problem in problems if problem not in postponed]
         return inventory, problems + required.problems(problems), warnings, len(required.deferred | optional.deferred)
 
     def host(self, name: str, groups: tuple[str, ...]) -> Host:
@@ -426,7 +423,8 @@ class ActionModule(ActionBase):
         )
         compile_once(constants.DEFAULT_LOCAL_TMP)  # the hosts share almost all templates
         collector = Collector(self._templar, self._loader, task_vars or {}, roles)
-        inventory, problems, warnings, deferred = collector.examine(boolean(self._task.args.get("restoring", False)))
+        restoring = boolean(self._task.args.get("restoring", False))
+        inventory, problems, warnings, deferred = collector.examine(restoring)
         for warning in warnings:
             where = f"{warning.where}, on {', '.join(warning.hosts)}" if warning.hosts else warning.where
             display.warning(f"{warning.what} {warning.remedy} ({where})")
@@ -443,6 +441,9 @@ class ActionModule(ActionBase):
         else:
             result["members"] = {host.name: host.address for host in inventory.hosts.values()}
             result["plan"] = {host.name: plan(inventory, host) for host in inventory.hosts.values()}
+            for name, needs in result["plan"].items() if restoring else ():
+                stores = store_roles(inventory.hosts[name])
+                needs["download_roles"] = [role for role in needs["download_roles"] if role in stores]
             result["clock_skew_limit_seconds"] = inventory.setting("preflight_clock_skew_limit_seconds")
             result["msg"] = f"The inventory of {len(inventory.hosts)} hosts is valid."
             if deferred:

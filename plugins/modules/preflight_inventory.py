@@ -31,7 +31,9 @@ options:
     type: bool
     default: false
   restoring:
-    description: Only warn about the failed rules of roles that a restore of the stores does not need. Each of those roles still fails when it runs.
+    description:
+      - Only warn about the failed rules and missing files of roles that a restore of the stores does not need, and omit their downloads from the plan.
+      - Each of those roles still fails when it runs.
     type: bool
     default: false
 """

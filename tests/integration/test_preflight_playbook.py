@@ -133,6 +133,8 @@ def test_only_the_stores_rules_stop_the_restore_of_data(tmp_path: pathlib.Path, 
         "jaeger_password": "p1k7Qm2XvT9pLzR4bWc8Nf5H",
         "otel_collector_password": "p2k7Qm2XvT9pLzR4bWc8Nf5H",
         "jaeger_page_directory": str(tmp_path / "missing"),
+        "jaeger_artifact_url": "",
+        "applications": [{"name": "shop", "compose_file": "files/lost.yml"}],
     }
     files.write(tmp_path / "inventory")
     plays = yaml.safe_load((ROOT / f"playbooks/{playbook}.yml").read_text())
@@ -143,10 +145,48 @@ def test_only_the_stores_rules_stop_the_restore_of_data(tmp_path: pathlib.Path, 
         for each in plays
         if each.get("ansible.builtin.import_playbook") in names
     ]
-    (tmp_path / "checks.yml").write_text(yaml.safe_dump(checks))
+    downloads = "__preflight_inventory.plan.traces.download_roles"
+    expected = {"assert": {"that": f"{downloads} is superset(['base', 'consul']) and 'jaeger' not in {downloads}"}}
+    last = {"hosts": "traces", "gather_facts": False, "tags": "inventory", "tasks": [expected]}
+    (tmp_path / "checks.yml").write_text(yaml.safe_dump([*checks, last]))
     command = ("ansible-playbook", f"--inventory={tmp_path}/inventory", "--tags=inventory", f"{tmp_path}/checks.yml")
     done = run_ansible(*command)
     assert done.returncode == 0, done.stdout + done.stderr
-    assert "jaeger_page_directory" in done.stderr
+    assert all(name in done.stderr for name in ("jaeger_page_directory", "jaeger_artifact_url", "application shop"))
     done = run_ansible(*command, "--extra-vars=patroni_locale=de_DE")
     assert done.returncode != 0 and "patroni_locale is de_DE" in done.stdout + done.stderr
+
+
+@pytest.mark.parametrize(
+    ("restoring", "variables", "where"),
+    [
+        (True, {"consul_artifact_url": ""}, "consul_artifact_url"),
+        (True, {"platform_artifact_directory": "/nonexistent"}, "platform_artifact_directory"),
+        (False, {"applications": [{"name": "shop", "compose_file": "files/lost.yml"}]}, "application shop"),
+    ],
+)
+def test_missing_files_that_stop_a_run(
+    tmp_path: pathlib.Path, restoring: bool, variables: dict[str, object], where: str
+) -> None:
+    module = table()
+    files = module.sound()
+    files.variables |= variables
+    files.write(tmp_path)
+    assert any(where in problem.where for problem in module.collector_of(tmp_path).examine(restoring)[1])
+
+
+@pytest.mark.parametrize("lost", ["a", "c"])
+def test_a_recovery_needs_compose_files_only_for_the_applications_redis(tmp_path: pathlib.Path, lost: str) -> None:
+    plays = yaml.safe_load((ROOT / "playbooks/recover.yml").read_text())
+    play = next(each for each in plays if each["name"] == "Plan the recovery")
+    play |= {"become": False, "connection": "local", "tasks": play["tasks"][:1]}
+    play["vars"] |= {
+        "recover_lost_hosts": lost,
+        "platform_address": "127.0.0.1",
+        "platform_applications_key": "k" * 32,
+        "applications": [{"name": "shop", "compose_file": "files/lost.yml"}],
+    }
+    (tmp_path / "play.yml").write_text(yaml.safe_dump([play]))
+    (tmp_path / "hosts").write_text("[application_redis]\na\nb\n[agents]\nc\n")
+    done = run_ansible("ansible-playbook", f"--inventory={tmp_path}/hosts", f"{tmp_path}/play.yml")
+    assert (done.returncode != 0) == ("application shop" in done.stdout) == (lost == "a"), done.stdout
