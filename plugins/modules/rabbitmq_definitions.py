@@ -91,7 +91,7 @@ IMPORT_SECONDS = 120
 def read(module: AnsibleModule, path: str) -> dict:
     try:
         with open(path, encoding="utf-8") as handle:
-            definitions = json.load(handle)
+            definitions = json.load(handle, object_hook=model.repaired)
     except (OSError, ValueError) as error:
         module.fail_json(msg=f"{path} is not a readable definitions file: {error}")
     if not isinstance(definitions, dict) or not definitions.get("users") or not definitions.get("vhosts"):

@@ -32,6 +32,13 @@ MIRRORING = "ha-"
 SHORT_EXPIRY_MS = 600_000
 
 
+def repaired(entry: dict) -> dict:
+    """A JSON object hook. RabbitMQ 3.10 can export an operator policy's definition as a list of pairs, which its import rejects."""
+    if entry.get("component") == "operator_policy" and isinstance(value := entry.get("value"), dict):
+        return {**entry, "value": {**value, "definition": dict(value["definition"])}}
+    return entry
+
+
 def indexed(definitions: Mapping, kind: str) -> dict[tuple, dict]:
     keys = {**OVERWRITTEN, **LEFT_ALONE}[kind]
     return {
