@@ -14,5 +14,5 @@
 - name: Set up Redis metrics
   ansible.builtin.include_tasks: metrics.yml
   when: redis_metrics_password | length > 0
-- name: Register RabbitMQ in Consul
+- name: Register Redis in Consul
   ansible.builtin.import_tasks: register.yml

@@ -97,6 +97,18 @@ __redis_node_of: >-
         'failure_domain': hostvars[member].redis_failure_domain | default(member)}}) -%}
   {%- endfor -%}
   {{ nodes }}
+# The arguments with which the Redis modules connect.
+__redis_connection: &connection
+  nodes: "{{ __redis_nodes }}"
+  username: "{{ redis_admin_user }}"
+  password: "{{ redis_admin_password }}"
+  ca_file: "{{ redis_tls_ca_file }}"
+  cert_file: "{{ redis_tls_cert_file }}"
+  key_file: "{{ redis_tls_key_file }}"
+__redis_sentinel_connection:
+  <<: *connection
+  sentinel_port: "{{ redis_sentinel_port }}"
+  master_name: "{{ redis_sentinel_master_name }}"
 # In check mode, where Redis doesn't run yet on a member, the cluster isn't what it will be.
 __redis_absent: >-
   {{ ansible_check_mode and redis_members | map('extract', hostvars) | map(attribute='__redis_service', default={})

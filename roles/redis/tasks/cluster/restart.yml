@@ -1,17 +1,13 @@
 ---
 - name: Check that the Redis Cluster is healthy before the restart
   sutazai.platform.redis_cluster_info: &ask
-    nodes: "{{ __redis_nodes }}"
     removed_nodes: "{{ __redis_removed_nodes }}"
-    username: "{{ redis_admin_user }}"
-    password: "{{ redis_admin_password }}"
-    ca_file: "{{ redis_tls_ca_file }}"
-    cert_file: "{{ redis_tls_cert_file }}"
-    key_file: "{{ redis_tls_key_file }}"
     replicas_per_master: "{{ redis_replicas_per_master }}"
     # A restart moves masters between failure domains; that is no reason to stop half-way.
     check_layout: false
     wait_seconds: "{{ redis_restart_timeout_seconds }}"
+  module_defaults: &connection
+    sutazai.platform.redis_cluster_info: "{{ __redis_connection }}"
   register: __redis_before
   failed_when: not __redis_before.healthy
   when: not __redis_down | default(false)
@@ -33,6 +29,7 @@
 
 - name: Wait until the Redis node is back in sync
   sutazai.platform.redis_cluster_info: *ask
+  module_defaults: *connection
   register: __redis_after
   failed_when: not __redis_after.healthy
   when: not ansible_check_mode

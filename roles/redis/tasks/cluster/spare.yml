@@ -5,14 +5,10 @@
   block:
     - name: Wait until the Redis Cluster can tolerate the loss of {{ redis_spared_member }}
       sutazai.platform.redis_cluster_info:
-        nodes: "{{ __redis_nodes }}"
-        username: "{{ redis_admin_user }}"
-        password: "{{ redis_admin_password }}"
-        ca_file: "{{ redis_tls_ca_file }}"
-        cert_file: "{{ redis_tls_cert_file }}"
-        key_file: "{{ redis_tls_key_file }}"
         replicas_per_master: "{{ redis_replicas_per_master }}"
         check_layout: false
+      module_defaults:
+        sutazai.platform.redis_cluster_info: "{{ __redis_connection }}"
       register: __redis_spare
       until: >-
         __redis_spare.state | default('') == 'ok' and __redis_spare.slots_covered == 16384 and __redis_spare.views_agree

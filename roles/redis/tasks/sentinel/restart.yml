@@ -1,16 +1,10 @@
 ---
 - name: Check that Redis and the sentinels are healthy before the restart
   sutazai.platform.redis_sentinel_info: &ask
-    nodes: "{{ __redis_nodes }}"
     removed_nodes: "{{ __redis_removed_nodes }}"
-    username: "{{ redis_admin_user }}"
-    password: "{{ redis_admin_password }}"
-    ca_file: "{{ redis_tls_ca_file }}"
-    cert_file: "{{ redis_tls_cert_file }}"
-    key_file: "{{ redis_tls_key_file }}"
-    sentinel_port: "{{ redis_sentinel_port }}"
-    master_name: "{{ redis_sentinel_master_name }}"
     wait_seconds: "{{ redis_restart_timeout_seconds }}"
+  module_defaults: &connection
+    sutazai.platform.redis_sentinel_info: "{{ __redis_sentinel_connection }}"
   register: __redis_before
   failed_when: not __redis_before.healthy
   when: not __redis_down | default(false)
@@ -23,6 +17,7 @@
 
 - name: Wait until the other sentinels reconnect to this sentinel
   sutazai.platform.redis_sentinel_info: *ask
+  module_defaults: *connection
   register: __redis_after
   failed_when: not __redis_after.healthy
   when: not ansible_check_mode and not __redis_replace | default(false)
@@ -53,6 +48,7 @@
 
 - name: Wait until the Redis server is back in sync
   sutazai.platform.redis_sentinel_info: *ask
+  module_defaults: *connection
   register: __redis_after
   failed_when: not __redis_after.healthy
   when: not ansible_check_mode and __redis_restart_server

@@ -5,14 +5,8 @@
   block:
     - name: Wait until Redis and the sentinels can tolerate the loss of {{ redis_spared_member }}
       sutazai.platform.redis_sentinel_info:
-        nodes: "{{ __redis_nodes }}"
-        username: "{{ redis_admin_user }}"
-        password: "{{ redis_admin_password }}"
-        ca_file: "{{ redis_tls_ca_file }}"
-        cert_file: "{{ redis_tls_cert_file }}"
-        key_file: "{{ redis_tls_key_file }}"
-        sentinel_port: "{{ redis_sentinel_port }}"
-        master_name: "{{ redis_sentinel_master_name }}"
+      module_defaults:
+        sutazai.platform.redis_sentinel_info: "{{ __redis_sentinel_connection }}"
       register: __redis_spare
       until: __redis_spare_missing | length == 0
       retries: "{{ redis_restart_timeout_seconds | int // 3 }}"
