@@ -20,7 +20,6 @@ tags:
   - redis
   - postgresql
 dependencies:
-  ansible.posix: ">=2.1.0"
   community.crypto: ">=3.0.5"
   community.general: ">=11.4.2"
   community.postgresql: ">=4.2.0"

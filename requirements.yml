@@ -2,8 +2,6 @@
 # For those who install the collection from Galaxy. A checkout needs none of this: the `ansible` package that
 # requirements.txt pins brings these collections.
 collections:
-  - name: ansible.posix
-    version: ">=2.1.0"
   - name: community.crypto
     version: ">=3.0.5"
   - name: community.general

@@ -7,18 +7,11 @@
       home: "{{ __application_redis_lib }}"
 
 - name: Enable memory overcommit for Redis snapshots
+  sutazai.platform.files:
+    files:
+      - path: /etc/sysctl.d/60-application-redis.conf
+        content: vm.overcommit_memory=1
+        validate: /sbin/sysctl -p %s # applies the value
   when: >-
     ansible_facts['virtualization_role'] | default('') != 'guest'
     or ansible_facts['virtualization_type'] | default('') not in __application_redis_containers
-  block:
-    # The module sysctl would not flush the file to the disk.
-    - name: Save the memory overcommit setting
-      sutazai.platform.files:
-        files:
-          - {path: /etc/sysctl.d/60-application-redis.conf, content: vm.overcommit_memory=1}
-    - name: Apply the memory overcommit setting
-      ansible.posix.sysctl:
-        name: vm.overcommit_memory
-        value: "1"
-        sysctl_file: /etc/sysctl.d/60-application-redis.conf
-        sysctl_set: true
