@@ -108,6 +108,10 @@ failed_members:
   returned: always
   type: list
   elements: str
+unavailable_members:
+  description: A message for each host whose server or sentinel is down or does not follow the master.
+  returned: always
+  type: dict
 unreachable_members:
   description: Hosts whose Redis server this module could not query.
   returned: always

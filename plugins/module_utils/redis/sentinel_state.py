@@ -230,10 +230,26 @@ def assess(
         "members": {name: _member(name, nodes, world, names, master) for name in [*members, *leaving]},
         "layout": layout(world),
         "failed_members": sorted(failed),
+        "unavailable_members": {
+            node.name: f"{node.name} {reason}"
+            for node in nodes
+            if (reason := _unavailable(world.servers[node.name], world.sentinels[node.name], master, failed))
+        },
         "unreachable_members": sorted(node.name for node in nodes if world.servers[node.name].error),
         "unreachable_sentinels": sorted(node.name for node in nodes if world.sentinels[node.name].error),
         "versions": sorted({one.version for one in answered}),
     }
+
+
+def _unavailable(redis: Server, its_sentinel: Sentinel, master: str, failed: set[str]) -> str:
+    """Why this host cannot serve or vote while another host is down; empty if it can."""
+    if redis.error or redis.name in failed:
+        return "is down"
+    if not (redis.role == MASTER if redis.address == master else redis.role == REPLICA and redis.link_up):
+        return "has no link to the master"
+    if its_sentinel.error:
+        return "has no running sentinel"
+    return "" if its_sentinel.master == master else "has a sentinel that reports another master"
 
 
 def _server_problems(one: Server, master: str, names: Mapping[str, str], max_silence_seconds: int) -> list[str]:

@@ -13,13 +13,9 @@
       register: __application_redis_spare
       until:
         - __application_redis_spare.masters == [__application_redis_spare.master]
-        - __application_redis_others | rejectattr('sentinel_reachable') | list | length == 0
-        - __application_redis_others | rejectattr('role', 'eq', 'master') | map(attribute='link_up', default=false) | list is all
+        - __application_redis_spare.unavailable_members | list is subset([application_redis_spared_member])
       retries: "{{ [application_redis_verify_wait_seconds | int // 2, 1] | max }}"
       delay: 2
-      vars:
-        __application_redis_others: >-
-          {{ application_redis_members | difference([application_redis_spared_member]) | map('extract', __application_redis_spare.members) | list }}
   rescue:
     - name: Report the applications whose Redis is unavailable
       ansible.builtin.fail:

@@ -31,8 +31,7 @@ __application_redis_login:
 __application_redis_missing: >-
   {%- set missing = [] -%}
   {%- for result in __application_redis_health.results -%}
-  {%- for name, member in result.members.items()
-      if name != inventory_hostname and not (member.sentinel_reachable and (member.role == 'master' or member.link_up | default(false))) -%}
+  {%- for name in result.unavailable_members if name != inventory_hostname -%}
   {%- set _ = missing.append(result.item ~ ' on ' ~ name) -%}
   {%- endfor -%}
   {%- endfor -%}

@@ -204,25 +204,10 @@ __redis_sentinel_client_rules: >-
   +sentinel|get-master-addr-by-name +sentinel|master +sentinel|masters +sentinel|myid +sentinel|replicas +sentinel|sentinels +sentinel|slaves
 # Whether a restart is due of the server itself, and not only of the sentinel beside it.
 __redis_restart_server: "{{ (__redis_service | default({})).restart_needed | default(true) }}"
-# What the hosts but redis_spared_member lack to serve: from what sentinel/spare.yml has registered.
+# After sentinel/spare.yml, the reasons why Redis is unavailable without redis_spared_member.
 __redis_spare_missing: >-
-  {%- set missing = [] -%}
-  {%- if __redis_spare.masters | default([]) != [__redis_spare.master | default('')] -%}
-  {%- set _ = missing.append('the servers and sentinels disagree about the master') -%}
-  {%- endif -%}
-  {%- for name, member in (__redis_spare.members | default({})).items() if name != redis_spared_member -%}
-  {%- if not member.reachable or name in __redis_spare.failed_members -%}
-  {%- set _ = missing.append(name ~ ' is down') -%}
-  {%- elif name != __redis_spare.master and not member.link_up -%}
-  {%- set _ = missing.append(name ~ ' has no link to the master') -%}
-  {%- endif -%}
-  {%- if not member.sentinel_reachable -%}
-  {%- set _ = missing.append(name ~ '\'s sentinel is down') -%}
-  {%- elif member.sentinel_master != __redis_spare.master -%}
-  {%- set _ = missing.append(name ~ '\'s sentinel reports another master') -%}
-  {%- endif -%}
-  {%- endfor -%}
-  {{ missing }}
+  {{ (['the servers and sentinels disagree about the master'] if __redis_spare.masters | default([]) != [__redis_spare.master | default('')] else [])
+     + __redis_spare.unavailable_members | default({}) | dict2items | rejectattr('key', 'eq', redis_spared_member) | map(attribute='value') | list }}
 
 # Where Prometheus finds its metrics.
 __redis_metrics_port: 9121

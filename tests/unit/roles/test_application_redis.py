@@ -96,20 +96,10 @@ def test_a_master_needs_a_majority_of_the_servers_to_accept_writes():
     assert "\nmin-replicas-to-write 2\n" in files["/etc/application-redis/shop/redis.conf"]["content"]
 
 
-@pytest.mark.parametrize(
-    ("other", "missing"),
-    [
-        ({"role": "replica", "link_up": True, "sentinel_reachable": True}, []),
-        ({"role": "master", "link_up": None, "sentinel_reachable": True}, []),
-        ({"role": "replica", "link_up": False, "sentinel_reachable": True}, ["shop on host-2"]),
-        ({"role": "replica", "link_up": True, "sentinel_reachable": False}, ["shop on host-2"]),
-        ({"role": "unknown", "sentinel_reachable": True}, ["shop on host-2"]),
-    ],
-)
-def test_a_drain_needs_the_other_hosts(other, missing):
-    members = {"host-1": {"role": "unknown", "sentinel_reachable": False}, "host-2": other}
-    draining = role([shop()], __application_redis_health={"results": [{"item": "shop", "members": members}]})
-    assert draining.value("__application_redis_missing") == missing
+def test_a_drain_needs_the_other_hosts():
+    result = {"item": "shop", "unavailable_members": {"host-1": "host-1 is down", "host-2": "host-2 is down"}}
+    draining = role([shop()], __application_redis_health={"results": [result]})
+    assert draining.value("__application_redis_missing") == ["shop on host-2"]
 
 
 @pytest.fixture(scope="module")

@@ -177,6 +177,22 @@ def formed(nodes=THREE, simulation: Simulation | None = None) -> Simulation:
     return simulation
 
 
+@pytest.mark.parametrize(
+    ("part", "change", "reason"),
+    [
+        ("servers", {"error": "timeout"}, "is down"),
+        ("servers", {"link_up": False}, "has no link to the master"),
+        ("servers", {"role": MASTER}, "has no link to the master"),
+        ("sentinels", {"error": "timeout"}, "has no running sentinel"),
+        ("sentinels", {"master": ""}, "has a sentinel that reports another master"),
+    ],
+)
+def test_a_host_is_available_only_if_its_server_and_sentinel_follow_the_master(part, change, reason):
+    world = formed().look()
+    getattr(world, part)["redis-2"] = dataclasses.replace(getattr(world, part)["redis-2"], **change)
+    assert assess(THREE, PORT, "redis", world, 30)["unavailable_members"] == {"redis-2": f"redis-2 {reason}"}
+
+
 def test_what_a_server_says():
     one = server(NODES[1], REPLICA_INFO)
     assert (one.role, one.master, one.link_up, one.offset, one.keys) == (REPLICA, "10.0.0.1:6379", True, 90, 3)
