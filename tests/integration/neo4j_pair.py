@@ -18,7 +18,7 @@ from tests.integration import consul_server
 from tests.integration.ports import free_ports
 from tests.integration.waiting import eventually
 
-PROGRAM = Path(__file__).resolve().parents[2] / "roles/neo4j/files"
+PROGRAM = Path(__file__).resolve().parents[2] / "programs"
 TOKEN = "5d0c7a52-3f0e-4a53-9d41-6b1f1c0e7a11"
 DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 

@@ -126,7 +126,7 @@ class Host:
         done = subprocess.run(
             command,
             input=json.dumps(self.settings),
-            cwd=ROLES / "offsite/files",
+            cwd=ROLES.parent / "programs",
             capture_output=True,
             text=True,
             check=False,

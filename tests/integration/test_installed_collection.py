@@ -18,6 +18,7 @@ import pytest
 from ansible_collections.sutazai.platform.plugins.module_utils.builds import runtime
 
 from tests.quality.project import CHECKOUT, tracked
+from tests.unit.roles.rendering import Role
 
 PROGRAMS = Path(os.environ.get("SUTAZAI_TEST_ANSIBLE") or Path(sys.executable).parent)
 # What people keep in a checkout that they use.
@@ -85,10 +86,17 @@ def test_it_is_packed_without_secrets_and_without_what_only_a_checkout_needs(arc
         private = [name for name in names if content.extractfile(name).read() == b"private\n"]
     assert private == []
     assert {name.split("/")[0] for name in names if "/" in name} == {
-        *("changelogs", "docs", "examples", "meta", "playbooks", "plugins", "roles", "runtime"),
+        *("changelogs", "docs", "examples", "meta", "playbooks", "plugins", "programs", "roles", "runtime"),
     }
     inputs = {*runtime.sources(), *(runtime.requirements(debian).name for debian in runtime.PYTHONS)}
     assert {name.removeprefix("runtime/") for name in names if name.startswith("runtime/")} == inputs
+
+
+def test_roles_find_their_programs(project):
+    roles = project / "collections/ansible_collections/sutazai/platform/roles"
+    for role, variable in (("neo4j", "__neo4j_standby_modules"), ("offsite", "__offsite_program_files")):
+        found = {Path(file["path"]).name for file in Role(role, {}, role_path=str(roles / role)).value(variable)}
+        assert found == {"__main__.py", *(path.name for path in CHECKOUT.glob(f"programs/*{role}*/*.py"))}
 
 
 def test_an_inventory_is_made_and_checked_from_there(project):

@@ -100,7 +100,7 @@ def test_a_new_host_cannot_replace_the_backups_before_it_takes_over(bucket: Buck
 def test_expiry_keeps_the_last_three_and_the_hourly_and_daily_backups(
     bucket: Bucket, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.syspath_prepend(ROOT / "roles/offsite/files")
+    monkeypatch.syspath_prepend(ROOT / "programs")
     monkeypatch.setattr(sys, "dont_write_bytecode", True)
     host = Host(bucket, "redis", "expiry", offsite_keep_hourly=2, offsite_keep_daily=2)
     host.create_repository()

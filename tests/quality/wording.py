@@ -35,7 +35,7 @@ VAGUE_VERBS = {"Ask", "Say", "Tell", "Look", "Refuse", "Begin", "Let"}
 TASK_LISTS = ("tasks", "pre_tasks", "post_tasks", "handlers", "block", "rescue", "always")
 CODE = re.compile(r"^ *```.*?^ *```|`[^`\n]*`|\b(?:C|O|V|RV|E)\([^()]*\)|\{\{.*?\}\}", re.M | re.S)
 SHELL_COMMENT = re.compile(r"^# .*", re.M)  # in scripts that a Python string holds
-PROGRAMS = ("plugins/", "runtime/src/", "lab/", "benchmarks/", "tests/tools/")
+PROGRAMS = ("plugins/", "programs/", "runtime/src/", "lab/", "benchmarks/", "tests/tools/")
 ANSIBLE = ("site.yml", "playbooks/", "roles/", "plugins/", "meta/", "galaxy.yml", "changelogs/", "lab/")
 #: Users copy these files, so their comments count too.
 EXAMPLES = ("inventories/production/", "examples/")

@@ -38,6 +38,7 @@ sys.exit(subprocess.call([sys.executable, "-m", "pip", "install", *arguments]))
 # What a user of the collection gets; tests and the lab are linted elsewhere.
 INCLUDED = (
     "plugins/",
+    "programs/",
     "roles/",
     "playbooks/",
     "meta/",

@@ -21,7 +21,7 @@ class Suite:
     packages: Sequence[str] = dependencies.LAB
 
 
-COLLECTION = ("roles", "playbooks", "plugins", "meta", "site.yml", "requirements.txt")
+COLLECTION = ("roles", "playbooks", "plugins", "programs", "meta", "site.yml", "requirements.txt")
 RUNTIME = ("runtime/src", "runtime/requirements*")
 HOSTS = (*COLLECTION, "lab", "inventories", "tests/e2e", ":!*migrat*")
 PLATFORM = (*HOSTS, *RUNTIME)
@@ -272,7 +272,7 @@ def scenario(run: molecule.Run) -> tuple[str, Suite]:
     step = Step(f"{run.scenario} on Debian {run.debian}", command, show=True)
     sources = [f"molecule/{run.scenario}", ".config/molecule", "plugins/module_utils/common"]
     for role in molecule.roles_of(run.scenario):
-        sources += [f"roles/{role}", f"plugins/*{role}*", f"tests/e2e/test_{role}*"]
+        sources += [f"roles/{role}", f"plugins/*{role}*", f"programs/*{role}*", f"tests/e2e/test_{role}*"]
     return f"molecule/{run.scenario}/{run.debian}", Suite(step.name, sources, [], lambda: [step])
 
 

@@ -153,7 +153,7 @@ __neo4j_standby_settings:
   max_lag_seconds: "{{ neo4j_standby_max_lag_seconds | int }}"
 __neo4j_standby_modules: >-
   {%- set files = [] -%}
-  {%- for path in query('ansible.builtin.fileglob', 'neo4j_standby/*.py') | sort -%}
+  {%- for path in query('ansible.builtin.fileglob', role_path ~ '/../../programs/neo4j_standby/*.py') | sort -%}
   {%- set _ = files.append({'path': __neo4j_standby_package ~ '/' ~ path | basename, 'content': lookup('ansible.builtin.file', path, rstrip=false)}) -%}
   {%- endfor -%}
   {{ files }}

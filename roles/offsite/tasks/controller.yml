@@ -30,7 +30,7 @@
       - --target={{ offsite_controller_target | expanduser | realpath }}
       - "{{ offsite_controller_command }}"
       - controller
-    chdir: "{{ role_path }}/files"
+    chdir: "{{ role_path }}/../../programs"
     stdin: "{{ __offsite_connection | combine(__offsite_controller_settings) | to_json }}"
   delegate_to: localhost
   become: false

@@ -75,7 +75,7 @@ __offsite_controller_settings:
 
 __offsite_program_files: >-
   {%- set files = [] -%}
-  {%- for path in query('ansible.builtin.fileglob', role_path ~ '/files/sutazai_offsite/*.py') | sort -%}
+  {%- for path in query('ansible.builtin.fileglob', role_path ~ '/../../programs/sutazai_offsite/*.py') | sort -%}
   {%- set _ = files.append({'path': __offsite_library ~ '/sutazai_offsite/' ~ path | basename, 'content': lookup('ansible.builtin.file', path)}) -%}
   {%- endfor -%}
   {{ files }}

@@ -9,7 +9,7 @@ import pytest
 
 from tests.unit.roles.rendering import ROLES
 
-DECISIONS = runpy.run_path(str(ROLES / "neo4j/files/neo4j_standby/decisions.py"))
+DECISIONS = runpy.run_path(str(ROLES.parent / "programs/neo4j_standby/decisions.py"))
 Member, Record, decide = (DECISIONS[name] for name in ("Member", "Record", "decide"))
 PRIMARY, STANDBY = Member("a", "id-a", 3, has_data=True), Member("b", "id-b", 3, copy="3-x")
 RECORD = Record("a", "id-a", 3, 15, copy="3-x", successor="id-b")

@@ -46,7 +46,7 @@ def test_a_replaced_host_takes_over_only_replicated_stores_that_other_members_up
 
 
 def test_the_drill_expects_only_the_definitions_that_rabbitmq_can_import(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.syspath_prepend(ROLES / "offsite/files")
+    monkeypatch.syspath_prepend(ROLES.parent / "programs")
     monkeypatch.setattr(sys, "dont_write_bytecode", True)
     queue, generated, exchange = ({"vhost": "/", "name": name} for name in ("q", "amq.gen-1", "x"))
     bindings = [
