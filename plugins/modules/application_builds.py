@@ -93,9 +93,9 @@ from contextlib import suppress
 from typing import Any
 from urllib.error import HTTPError
 
-from ansible.module_utils.urls import open_url
 from ansible_collections.sutazai.platform.plugins.module_utils.application_content import daemon, images
 from ansible_collections.sutazai.platform.plugins.module_utils.application_content.trees import ContentError
+from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import send
 from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import image, registry
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import (
@@ -112,11 +112,11 @@ def published(given: Mapping[str, Any], url: str, name: str) -> dict[str, str]:
     account = images.credentials(name, (each for logins in given["logins"].values() for each in logins))
     token = base64.b64encode(":".join(account).encode()).decode()
     try:
-        response = open_url(
+        response = send(
             f"{url}/v2/{repository}/manifests/{tag}",
             headers={"Accept": registry.MANIFESTS, "Authorization": f"Basic {token}"},
             ca_path=given["ca_file"],
-            use_proxy=False,
+            context=None,
             use_netrc=False,
             timeout=10,
         )
@@ -126,7 +126,7 @@ def published(given: Mapping[str, Any], url: str, name: str) -> dict[str, str]:
         if error.code == 401:
             raise ContentError(f"{url} rejects the login. Correct applications_registry_password.") from None
         raise
-    return {"id": registry.image_of(response.read().decode()), "digest": response.headers["Docker-Content-Digest"]}
+    return {"id": registry.image_of(response.content.decode()), "digest": response.headers["Docker-Content-Digest"]}
 
 
 def query(given: Mapping[str, Any]) -> dict[str, Any]:

@@ -68,13 +68,12 @@ running:
   type: bool
 """
 
-import json
 import os
 import tempfile
 import time
 
 from ansible_collections.sutazai.platform.plugins.module_utils.common import durable
-from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import open_url
+from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import send
 from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule
 from ansible_collections.sutazai.platform.plugins.module_utils.gateway import apply as steps
 
@@ -113,7 +112,7 @@ def write(module: RedactingModule, name: str, text: str) -> None:
 def ask(module: RedactingModule, query: str) -> dict | None:
     """What Envoy says; None when it doesn't run."""
     try:
-        return json.load(open_url(module.params["admin_url"] + query, timeout=5))
+        return send(module.params["admin_url"] + query, timeout=5).json()
     except (OSError, ValueError):
         return None
 

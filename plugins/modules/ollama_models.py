@@ -118,7 +118,7 @@ from urllib.error import HTTPError, URLError
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.sutazai.platform.plugins.module_utils.bundle.artifact import sha256_of
 from ansible_collections.sutazai.platform.plugins.module_utils.common import durable
-from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import open_url
+from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import send
 from ansible_collections.sutazai.platform.plugins.module_utils.ollama import models as lib
 
 
@@ -135,14 +135,10 @@ class Server:
         self.url, self.wait_seconds = url, wait_seconds
 
     def ask(self, path: str, body: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Errors may come with any status, also with 200."""
-        method = "POST" if body else "GET"
-        data = json.dumps(body).encode() if body else None
-        headers = {"Content-Type": "application/json"}
+        """Ollama can report an error with any status, including 200."""
         timeout = max(self.wait_seconds, CREATE_SECONDS) if path == "/api/create" else self.wait_seconds
         try:
-            with open_url(f"{self.url}{path}", method, data=data, headers=headers, timeout=timeout) as answer:
-                text = answer.read()
+            text = send(self.url + path, "POST" if body else "GET", body, timeout=timeout).content
         except HTTPError as error:
             text = error.read()
         lines = text.splitlines()

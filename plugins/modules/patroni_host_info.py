@@ -96,7 +96,7 @@ from http.client import HTTPException
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.common.text.converters import to_text
 from ansible_collections.sutazai.platform.plugins.module_utils.common import host
-from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import open_url
+from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import send
 from ansible_collections.sutazai.platform.plugins.module_utils.postgresql import patroni_host
 from ansible_collections.sutazai.platform.plugins.module_utils.postgresql.patroni_rest import REST_OPTIONS, Rest
 
@@ -106,9 +106,8 @@ def initialize_key(url: str, scope: str, configuration: str, timeout: int) -> st
     token = patroni_host.consul_token(host.text(configuration))
     headers = {"X-Consul-Token": token} if token else {}
     try:
-        return to_text(
-            open_url(f"{url}/v1/kv/service/{scope}/initialize?raw", headers=headers, timeout=timeout).read()
-        ).strip()
+        response = send(f"{url}/v1/kv/service/{scope}/initialize?raw", headers=headers, timeout=timeout)
+        return to_text(response.content).strip()
     except (OSError, HTTPException):
         return ""  # no agent, no key or no right to read it: then the running members are asked alone
 

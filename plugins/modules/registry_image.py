@@ -84,7 +84,7 @@ from contextlib import suppress
 from urllib.error import HTTPError, URLError
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible.module_utils.urls import open_url
+from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import send
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import image as docker_image
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import registry
 
@@ -101,9 +101,9 @@ class Publisher:
             self.authorization = registry.authorization(file.read(), self.given["publish_address"])
 
     def ask(self, url: str, headers: dict[str, str]) -> tuple[str, str]:
-        """The answer, and the digest that it is about."""
-        answer = open_url(url, headers=headers, ca_path=self.given["ca_file"], use_proxy=False, timeout=10)
-        return answer.read().decode(), answer.headers.get("Docker-Content-Digest") or ""
+        """Returns the response's text and its digest header."""
+        response = send(url, headers=headers, ca_path=self.given["ca_file"], context=None, timeout=10)
+        return response.content.decode(), response.headers.get("Docker-Content-Digest") or ""
 
     def published(self) -> tuple[str, str]:
         """The image that the registry has under the name, and the digest; both empty when there is none."""

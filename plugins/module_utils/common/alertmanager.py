@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import open_url
+from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import send
 
 TIMEOUT_SECONDS = 5
 ARGUMENTS: dict[str, dict[str, Any]] = {
@@ -27,12 +26,8 @@ class Alertmanager:
             "timeout": TIMEOUT_SECONDS,
         }
 
-    def text(self, path: str, method: str = "GET", body: object = None) -> str:
-        data = json.dumps(body).encode() if body else None
-        headers = {"Content-Type": "application/json"}
-        with open_url(f"{self.url}/{path}", method, data=data, headers=headers, **self.options) as response:
-            return str(response.read().decode())
+    def text(self, path: str) -> str:
+        return send(f"{self.url}/{path}", **self.options).content.decode()
 
     def api(self, path: str, method: str = "GET", body: object = None) -> Any:
-        text = self.text(f"api/v2/{path}", method, body)
-        return json.loads(text) if text else None
+        return send(f"{self.url}/api/v2/{path}", method, body, **self.options).json()

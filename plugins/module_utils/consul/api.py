@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.error import HTTPError, URLError
 
-from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import open_url
+from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import send
 
 # The options of the fragment sutazai.platform.consul.
 CONNECTION_ARGUMENTS: dict[str, dict[str, Any]] = {
@@ -73,18 +73,10 @@ class ConsulApi:
 
     def request(self, method: str, path: str, body: Any = None, anonymous: bool = False) -> Answer:
         """`body` is sent as JSON, bytes as they are."""
-        headers = {"Content-Type": "application/json"}
-        if self.token and not anonymous:
-            headers["X-Consul-Token"] = self.token
+        headers = {"X-Consul-Token": self.token} if self.token and not anonymous else {}
         try:
-            with open_url(
-                f"{self.url}{path}",
-                method=method,
-                data=body if body is None or isinstance(body, bytes) else json.dumps(body).encode(),
-                headers=headers,
-                **self.options,
-            ) as response:
-                return Answer(response.status, response.read().decode())
+            response = send(self.url + path, method, body, headers=headers, **self.options)
+            return Answer(response.status, response.content.decode())
         except HTTPError as error:
             return Answer(error.code, error.read().decode(errors="replace").strip())
         except (URLError, OSError) as error:

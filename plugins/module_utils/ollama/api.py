@@ -6,15 +6,12 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from ..common.http_api import open_url
+from ..common.http_api import send
 
 TIMEOUT_SECONDS = 60
 
 
 def read(url: str, body: dict[str, Any] | None = None) -> dict[str, Any]:
     """Raises OSError if the server does not respond or returns an error, and ValueError if the response is not JSON."""
-    data = json.dumps(body).encode() if body else None
-    headers = {"Content-Type": "application/json"}
-    with open_url(url, "POST" if body else "GET", data=data, headers=headers, timeout=TIMEOUT_SECONDS) as response:
-        result: dict[str, Any] = json.load(response)
+    result: dict[str, Any] = json.loads(send(url, "POST" if body else "GET", body, timeout=TIMEOUT_SECONDS).content)
     return result

@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from ansible.module_utils.common.text.converters import to_text
-from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import open_url
+from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import send
 from ansible_collections.sutazai.platform.plugins.module_utils.postgresql.patroni import (
     describe,
     judge,
@@ -49,17 +49,10 @@ class Rest:
     def ask(
         self, name: str, path: str, method: str = "GET", body: Any = None, timeout: float | None = None
     ) -> tuple[Any, str]:
+        login = self.credentials | self.client if method != "GET" else {}
+        options = {"timeout": timeout or self.timeout, "ca_path": self.ca_file, **login}
         try:
-            response = open_url(
-                self.url(name, path),
-                method=method,
-                data=None if body is None else json.dumps(body),
-                headers={"Content-Type": "application/json"},
-                timeout=timeout or self.timeout,
-                ca_path=self.ca_file,
-                **(self.credentials | self.client if method != "GET" else {}),
-            )
-            content = to_text(response.read())
+            content = to_text(send(self.url(name, path), method, body, **options).content)
         except Exception as error:  # pylint: disable=broad-except
             # Whatever keeps a member from answering is a finding about the member, not a crash of ours.
             content = to_text(error.read()) if hasattr(error, "read") and getattr(error, "fp", None) else ""

@@ -10,7 +10,7 @@ from urllib.error import HTTPError, URLError
 from urllib.parse import quote
 
 from ansible_collections.sutazai.platform.plugins.module_utils.common.commands import ask
-from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import open_url
+from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import send
 
 # The options of the fragment sutazai.platform.rabbitmq.
 CONNECTION_ARGUMENTS = {
@@ -84,27 +84,16 @@ class Api:
         raise ApiUnreachable("; ".join(failures))
 
     def _request(self, url: str, method: str, api_path: str, body: Any) -> Any:
+        login = {"url_username": self.username, "url_password": self.password, "force_basic_auth": True}
+        options = {"timeout": self.timeout, "ca_path": self.ca_file, "http_agent": "sutazai.platform", **login}
         try:
-            response = open_url(
-                url + api_path,
-                method=method,
-                data=None if body is None else json.dumps(body),
-                headers={"Content-Type": "application/json"},
-                url_username=self.username,
-                url_password=self.password,
-                force_basic_auth=True,
-                ca_path=self.ca_file,
-                timeout=self.timeout,
-                http_agent="sutazai.platform",
-            )
-            text = response.read()
+            return send(url + api_path, method, body, **options).json()
         except HTTPError as error:
             answer = _answer(error)
             reason = answer.get("reason") or answer.get("error") or ""
             raise ApiRefused(error.code, f"{method} {api_path}: {error.code} {reason}", answer) from None
         except (URLError, OSError) as error:
             raise ApiUnreachable(f"{url}: {getattr(error, 'reason', error)}") from None
-        return json.loads(text) if text else None
 
     def get(self, api_path: str) -> Any:
         return self.request("GET", api_path)

@@ -12,7 +12,7 @@ from typing import Any
 from urllib.error import HTTPError, URLError
 from urllib.parse import urlencode
 
-from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import open_url
+from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import send
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.spread import with_replicas
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.state import local_of, message_of
 
@@ -77,16 +77,10 @@ class Engine:
     def _ask(
         self, method: str, path: str, body: Any = None, timeout: int = 60, headers: Mapping[str, str] | None = None
     ) -> Any:
-        data = None if body is None else json.dumps(body)
         try:
-            answer = open_url(
-                API + path,
-                method=method,
-                data=data,
-                headers={"Content-Type": "application/json", **(headers or {})},
-                unix_socket=self.socket,
-                timeout=timeout,
-            ).read()
+            return send(
+                API + path, method, body, headers=dict(headers or {}), unix_socket=self.socket, timeout=timeout
+            ).json()
         except HTTPError as error:
             raise EngineRefused(error.code, message_of(error.code, error.read().decode(errors="replace"))) from None
         except (URLError, OSError) as error:
@@ -94,7 +88,6 @@ class Engine:
                 f"The Docker daemon does not respond at {self.socket} ({error}). Check `systemctl status "
                 "docker` and `journalctl -u docker`."
             ) from None
-        return json.loads(answer) if answer.strip() else None
 
     def get(self, path: str, headers: Mapping[str, str] | None = None) -> Any:
         return self.request("GET", path, headers=headers)

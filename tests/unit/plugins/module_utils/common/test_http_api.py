@@ -7,7 +7,7 @@ import threading
 
 import pytest
 from ansible.module_utils import urls
-from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import open_url
+from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import send
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -15,6 +15,12 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.send_response(200)
         self.end_headers()
         self.wfile.write(self.headers["X-Asked"].encode())
+
+    def do_PUT(self):
+        body = self.rfile.read(int(self.headers["Content-Length"]))
+        self.send_response(201 if self.headers["Content-Type"] == "application/json" else 415)
+        self.end_headers()
+        self.wfile.write(body)
 
     def log_message(self, *_arguments):
         """Nothing to say."""
@@ -41,10 +47,15 @@ def read(monkeypatch):
     return asked
 
 
+def test_a_body_is_sent_as_json_unless_it_is_bytes(port):
+    responses = [send(f"http://127.0.0.1:{port}/", "PUT", body) for body in ({}, "1", b"1", None)]
+    assert [(each.status, each.json()) for each in responses] == [(201, {}), (201, "1"), (201, 1), (201, None)]
+
+
 def test_certificates_are_read_only_for_tls(port, read, monkeypatch):
     monkeypatch.setenv("http_proxy", "http://127.0.0.1:1")
-    assert open_url(f"http://127.0.0.1:{port}/", headers={"X-Asked": "politely"}).read() == b"politely"
+    assert send(f"http://127.0.0.1:{port}/", headers={"X-Asked": "politely"}).content == b"politely"
     assert not read
     with pytest.raises(OSError, match="no certificates here"):
-        open_url(f"HTTPS://127.0.0.1:{port}/", ca_path="/ca.crt")
+        send(f"HTTPS://127.0.0.1:{port}/", ca_path="/ca.crt")
     assert read == ["/ca.crt"]

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import io
 import os
 
 import pytest
+from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import Response
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import engine as docker_engine
 
 
@@ -47,11 +47,11 @@ def test_an_engine_is_spoken_to_in_a_version_that_it_still_knows(engine, spoken)
 def test_the_version_is_asked_once_and_before_anything_else(monkeypatch):
     asked = []
 
-    def answer(url, **_):
+    def answer(url, *_arguments, **_options):
         asked.append(url)
-        return io.BytesIO(b'{"MinAPIVersion": "1.44"}')
+        return Response(200, {}, b'{"MinAPIVersion": "1.44"}')
 
-    monkeypatch.setattr(docker_engine, "open_url", answer)
+    monkeypatch.setattr(docker_engine, "send", answer)
     engine = docker_engine.Engine("/run/docker.sock")
     engine.get("/info")
     engine.get("/nodes")
