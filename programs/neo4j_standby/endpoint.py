@@ -9,18 +9,17 @@ import os
 import re
 import socket
 import ssl
+from collections.abc import Callable
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
 from . import metrics
 from .lock import FAILURES
+from .primary import Primary
 from .settings import Settings
-from .store import ABOUT, read_json, store_files
-
-if TYPE_CHECKING:
-    from .supervisor import Supervisor
+from .store import ABOUT, Store, read_json, store_files
 
 BACKUP = re.compile(r"neo4j-\d{8}T\d{6}Z\.tar")
 CHUNK = 1 << 20
@@ -42,8 +41,14 @@ def backups(directory: Path) -> list[Path]:
 
 
 class Endpoint(ThreadingHTTPServer):
-    def __init__(self, supervisor: Supervisor) -> None:
-        self.supervisor, self.settings = supervisor, supervisor.settings
+    def __init__(
+        self,
+        settings: Settings,
+        store: Store,
+        status: Callable[[], dict[str, Any]],
+        primary: Callable[[], Primary | None],
+    ) -> None:
+        self.settings, self.store, self.status, self.primary = settings, store, status, primary
         self.address_family = socket.AF_INET6 if ":" in self.settings.address else socket.AF_INET
         super().__init__((self.settings.address, self.settings.port), Handler)
 
@@ -69,11 +74,10 @@ class Handler(BaseHTTPRequestHandler):
         return self.server.settings.peer_name.lower() in names
 
     def do_GET(self) -> None:
-        url, supervisor = urlsplit(self.path), self.server.supervisor
-        query, primary, store = dict(parse_qsl(url.query)), supervisor.primary, supervisor.store
-        directory = Path(supervisor.settings.backup_directory)
+        url, primary, store = urlsplit(self.path), self.server.primary(), self.server.store
+        query, directory = dict(parse_qsl(url.query)), Path(self.server.settings.backup_directory)
         if url.path == "/metrics":
-            self.reply(metrics.render(supervisor.status()).encode(), "text/plain; version=0.0.4")
+            self.reply(metrics.render(self.server.status()).encode(), "text/plain; version=0.0.4")
         elif not self.from_peer():
             self.send_error(403)
         elif url.path == "/member":

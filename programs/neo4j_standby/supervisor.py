@@ -122,7 +122,8 @@ class Supervisor:
         self.store.create()
         for name in ("pause", "promote"):
             self.store.requested(name)  # creates the file, with this user as its owner
-        for work in (Endpoint(self).serve_forever, self.publish_status):
+        endpoint = Endpoint(self.settings, self.store, self.status, lambda: self.primary)
+        for work in (endpoint.serve_forever, self.publish_status):
             threading.Thread(target=work, daemon=True).start()
         self.follower.start(self.stopping)
         while not self.stopping.is_set():
