@@ -18,7 +18,7 @@ import dns.message
 import dns.query
 import httpx
 
-from benchmarks.common import vegeta
+from benchmarks.agent_growth import vegeta
 from benchmarks.common.processes import listens, spending, started, wait_until
 from benchmarks.common.report import LOGS, keep, table
 from sutazai_runtime.autoscaler.decision import Reading
@@ -157,12 +157,13 @@ def page(runs: dict[int, list[dict[str, float]]]) -> str:
     for name, title in TITLES.items():
         medians = (statistics.median(each[name] for each in rounds) for rounds in runs.values())
         rows.append([title, *(f"{each:.0f}" if each >= 10 else f"{each:.2g}" for each in medians)])
-    return table(["", *(f"{size} agents" for size in runs)], rows)
+    return table(["", *(f"{size} simulated agents" for size in runs)], rows)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.parse_args()
+    parser.add_argument("--rounds", type=int, default=ROUNDS, help="rounds of each measurement")
+    options = parser.parse_args()
     needed = ("consul", "fabio", "vegeta")
     programs, runs = built(*needed), {}
     if len(programs) < len(needed):
@@ -171,9 +172,9 @@ def main() -> None:
         servers = Servers(stack, programs)
         for size in SIZES:
             servers.grow(size)
-            runs[size] = [servers.measure(size) for _ in range(ROUNDS)]
+            runs[size] = [servers.measure(size) for _ in range(options.rounds)]
             print(size, runs[size], flush=True)
-    keep(RESULTS, runs, page(runs))
+            keep(RESULTS, runs, page(runs))
 
 
 if __name__ == "__main__":

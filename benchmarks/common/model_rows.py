@@ -18,11 +18,15 @@ Row = Callable[[ModelLab, argparse.Namespace], dict[str, Any]]
 
 
 def run_rows(
-    parser: argparse.ArgumentParser, rows: Mapping[str, Row], directory: Path, page: Callable[[dict[str, Any]], str]
+    parser: argparse.ArgumentParser,
+    rows: Mapping[str, Row],
+    directory: Path,
+    page: Callable[[dict[str, Any]], str],
+    rounds: int = 3,
 ) -> None:
     """A failed row keeps its stored result, and the next rows still run."""
     parser.add_argument("rows", nargs="*", metavar="ROW", help=f"any of {', '.join(rows)}")
-    parser.add_argument("--rounds", type=int, default=3, help="rounds of each measurement")
+    parser.add_argument("--rounds", type=int, default=rounds, help="rounds of each measurement")
     parser.add_argument("--no-store", action="store_true", help="only print the results")
     options = parser.parse_args()
     if unknown := set(options.rows) - set(rows):

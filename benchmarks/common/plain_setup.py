@@ -1,6 +1,9 @@
-"""What people set up instead of the platform: FastAPI and Celery with their defaults. benchmarks/capacity/plain.py runs it."""
+"""The old platform's API and worker: FastAPI and Celery with their defaults."""
 
+import json
 import os
+import urllib.request
+from typing import Any
 
 from celery import Celery
 from fastapi import FastAPI
@@ -24,3 +27,15 @@ def infer(prompt: str) -> str:
 @http.post("/v1/tasks")
 def post_task(task: Task) -> dict[str, str]:
     return {"output": infer.delay(task.prompt).get(timeout=9)}
+
+
+@celery.task  # type: ignore[untyped-decorator]  # Celery ships no types
+def chat(body: dict[str, Any]) -> Any:
+    port, data = os.environ["PLAIN_MODEL_PORT"], json.dumps(body).encode()
+    with urllib.request.urlopen(f"http://127.0.0.1:{port}/v1/chat/completions", data, timeout=15) as response:
+        return json.load(response)
+
+
+@http.post("/v1/chat/completions")
+def post_chat(body: dict[str, Any]) -> Any:
+    return chat.delay(body).get(timeout=15)

@@ -15,10 +15,10 @@ from collections.abc import Iterator
 from typing import Any
 
 from benchmarks.common import model_stub
+from benchmarks.common.faults import kill_redis_master
 from benchmarks.common.model_client import COMPLETE, Client, Reply, user
 from benchmarks.common.model_lab import AGENTS, HOSTS, REDIS, WAIT_SECONDS, ModelLab
 from benchmarks.common.report import say
-from benchmarks.model_control.faults import kill_redis_master
 
 CONSUMER, VARIABLE = "alpha", "SUTAZAI_USAGE_CONSUMERS"
 REFUSED = "429 insufficient_quota"

@@ -15,11 +15,10 @@ from typing import Any
 
 import aiohttp
 
-from benchmarks.common import model_stub
+from benchmarks.common import faults, model_stub
 from benchmarks.common.model_client import COMPLETE, Client, Reply, in_parallel, story, user
 from benchmarks.common.model_lab import HOSTS, WAIT_SECONDS, ModelLab, guard_metric
 from benchmarks.common.report import say
-from benchmarks.model_control import faults
 
 TOKENS, SERVICE_SECONDS, TOOL_EVERY = 100, 4, 10
 STUB_CLIENTS, REAL_CLIENTS = 40, 16

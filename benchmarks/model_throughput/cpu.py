@@ -20,7 +20,7 @@ from benchmarks.common.model_client import Client, in_parallel, user
 from benchmarks.common.model_lab import ModelLab
 from benchmarks.common.processes import Process, listens, started, wait_until
 from benchmarks.common.report import LOGS, say
-from benchmarks.model_throughput.usage import MODEL_SERVER, above_idle, idle_cores, layer_of
+from benchmarks.common.usage import MODEL_SERVER, above_idle, idle_cores, layer_of
 
 LITELLM, VERSION = "LiteLLM", "1.108.22"
 CLIENTS, TOKENS = 4, 8

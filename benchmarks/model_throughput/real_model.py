@@ -15,7 +15,7 @@ from typing import Any
 from benchmarks.common.model_client import Messages, Reply, in_parallel, story, user
 from benchmarks.common.model_lab import HOSTS, MODEL, MODEL_PORT, ModelLab
 from benchmarks.common.report import say
-from benchmarks.model_throughput.usage import MODEL_SERVER, above_idle, idle_cores, layer_of
+from benchmarks.common.usage import MODEL_SERVER, above_idle, idle_cores, layer_of
 
 Send = Callable[[Messages, int], Awaitable[Reply]]
 HOST = HOSTS[0]

@@ -19,7 +19,7 @@ def tasks(url: str, prefer: str) -> str:
 
 
 def from_here(program: str, targets: str, *options: str) -> dict[str, Any]:
-    """Its report. benchmarks.common.request_path.Lab.vegeta does the same from the lab's client host."""
+    """Runs vegeta on this machine, and returns its report."""
     attack = [program, "attack", "-format=json", *options]
     results = subprocess.run(attack, input=targets.encode(), capture_output=True, check=True).stdout
     report = subprocess.run([program, "report", "-type=json"], input=results, capture_output=True, check=True).stdout
