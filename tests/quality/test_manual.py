@@ -67,7 +67,9 @@ def test_the_playbooks_that_pages_name_exist() -> None:
 
 def test_the_pages_that_messages_name_exist():
     sources = [
-        name for name in tracked() if name.startswith(("roles/", "plugins/", "playbooks/", "inventories/", "lab/"))
+        name
+        for name in tracked()
+        if name.startswith(("roles/", "plugins/", "programs/", "playbooks/", "inventories/", "lab/"))
     ]
     named = {(name, page) for name in sources for page in re.findall(r"(?<![\w/])docs/[\w/-]+\.md", text_of(name))}
     assert_none(sorted((name, page) for name, page in named if not (CHECKOUT / page).is_file()))

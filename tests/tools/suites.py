@@ -154,7 +154,7 @@ SUITES = {
         lambda: named_files("application_faults", "application_operations"),
     ),
     "disasters": Suite(
-        "Three hosts under load: cold starts, and the recovery from two destroyed hosts",
+        "Three hosts under load: cold starts, a host's replacement, and the recovery from two destroyed hosts",
         PLATFORM,
         THREE_HOSTS,
         lambda: named_files("disasters"),

@@ -51,6 +51,9 @@ def test_no_lane_waits_for_a_step_that_the_run_lacks(only):
 def test_every_test_file_runs_in_make_test_in_ci_or_in_a_suite():
     parts = [part for lane in (*stages.quick_lanes(), *stages.ci_lanes()) for part in lane]
     commands = [set(step.argv) for each in (*parts, *suites.SUITES.values()) for step in each.steps()]
+    for command in commands:  # a test may start pytest on another file
+        for path in [word for word in command if re.fullmatch(r"tests/e2e/\w+\.py", word)]:
+            command.update(re.findall(r'"pytest", .*"(tests/e2e/\w+\.py)"', (CHECKOUT / path).read_text()))
     omitted = []
     for path in stages.tracked("*.py"):
         text, names = (CHECKOUT / path).read_text(), {path}
