@@ -19,7 +19,8 @@ releases:
           changed.
         - The roles share 12 Molecule scenarios, and ``molecule test`` has a default.
         - Preflight checks downloads, the apt sources of new hosts, and ``platform_address``.
-        - The collection no longer installs ``community.docker`` and ``community.rabbitmq``.
+        - The collection no longer installs ``ansible.posix``, ``community.docker`` and ``community.rabbitmq``.
+        - Messages name playbooks as users run them, such as ``sutazai.platform.backup``.
         - base - the role keeps a running time service, accepts ``base_time_servers``, and verifies the clock.
         - new_inventory - new options for SSH addresses, a bastion and a Kong pair. Three or more hosts always get monitoring.
       security_fixes:
@@ -39,6 +40,11 @@ releases:
         - The playbook ``rebuild`` restores the data before it starts agents and applications.
         - The playbook ``recover`` recovers each application's Redis, and ``replace_host`` removes the old Swarm node.
         - The playbook ``site`` stops before a lower RabbitMQ or Redis limit deletes data.
+        - The playbooks ``rebuild`` and ``recover`` restore the stores even if another role has an invalid setting or lacks a file.
+        - The playbook ``rolling_restart`` works if no application uses PostgreSQL.
+        - A Redis password rotation and a migration's switchover cannot run at the same time.
+        - A drain or a replacement stops if the other Sentinels of an application's Redis disagree about the master.
+        - RabbitMQ's restores work with short-lived queues and operator policies.
         - base - the role no longer overrides Redis's ``vm.overcommit_memory``.
         - consul - ``.consul`` resolves on Debian 12's cloud images, and when systemd-resolved has a global DNS server.
         - failover - process faults no longer make Patroni's watchdog reset the host.
