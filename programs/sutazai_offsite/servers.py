@@ -119,15 +119,18 @@ def restorable(definitions: dict[str, Any]) -> dict[str, Any]:
     return {**definitions, "queues": queues, "bindings": bindings}
 
 
-def without_expiry(entry: dict[str, Any]) -> dict[str, Any]:
-    """An unused queue with a short expiry would be deleted before it is counted."""
+def importable(entry: dict[str, Any]) -> dict[str, Any]:
+    """A JSON object hook. It extends expiries, because an unused queue would be deleted before it is counted."""
+    if entry.get("component") == "operator_policy" and isinstance(policy := entry.get("value"), dict):
+        # RabbitMQ 3.10 can export the definition as a list of pairs, which its import rejects.
+        policy["definition"] = importable(dict(policy["definition"]))
     return {name: 86_400_000 if name in ("x-expires", "expires") else value for name, value in entry.items()}
 
 
 def rabbitmq(request: Settings) -> str:
     path, about = backup_of(request)
     here = Path.cwd()
-    saved = json.loads(path.read_text(encoding="utf-8"), object_hook=without_expiry)
+    saved = json.loads(path.read_text(encoding="utf-8"), object_hook=importable)
     for kind, count in about.items():
         require(kind, len(saved.get(kind) or []), count)
     expected = restorable(saved)

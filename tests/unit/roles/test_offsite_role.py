@@ -56,3 +56,11 @@ def test_the_drill_expects_only_the_definitions_that_rabbitmq_can_import(monkeyp
     export = {"queues": [queue, generated], "exchanges": [exchange], "bindings": bindings}
     expected = importlib.import_module("sutazai_offsite.servers").restorable(export)
     assert expected == {"queues": [queue], "exchanges": [exchange], "bindings": bindings[:2]}
+
+
+def test_the_drill_repairs_an_exported_operator_policy(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.syspath_prepend(ROLES.parent / "programs")
+    monkeypatch.setattr(sys, "dont_write_bytecode", True)
+    exported = {"component": "operator_policy", "value": {"definition": [["max-length", 5], ["expires", 1]]}}
+    repaired = importlib.import_module("sutazai_offsite.servers").importable(exported)
+    assert repaired["value"] == {"definition": {"max-length": 5, "expires": 86_400_000}}
