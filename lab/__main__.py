@@ -160,6 +160,7 @@ def hosts_up(console: Console, settings: Settings, command: str) -> list[Host]:
         check_machine(console, settings, hosts, build)
     with console.step("engine", "Start Docker"):
         engine.ensure(console, settings.directory)
+        nodes.check_owner(settings)
     if command == "fresh":
         with console.step("remove", "Remove the existing hosts"):
             removed = nodes.remove(console, settings, [host.name for host in hosts])
@@ -246,13 +247,14 @@ def up(console: Console, settings: Settings, command: str) -> None:
 
 def down(console: Console, settings: Settings) -> None:
     with console.step("down", "Remove the lab"):
-        if engine.running():
+        if engine.running() or shutil.which("dockerd"):
+            engine.ensure(console, settings.directory)  # a stopped Docker still has the hosts and their data
             removed = nodes.remove(console, settings)
             network.remove(console, settings)
             forget_facts(settings)
             console.note(f"removed {count(len(removed), 'container')} and the network")
         else:
-            console.note("Docker is not running, so there are no hosts to stop")
+            console.note("Docker is not installed, so there are no hosts to remove")
         combined.remove(settings)
         installed.remove(settings)
         if settings.purge:

@@ -140,3 +140,33 @@ def test_env_without_a_lab_prints_nothing_for_eval(
     printed = capsys.readouterr()
     assert printed.out == ""
     assert "There is no lab." in printed.err
+
+
+@pytest.fixture
+def stopped_docker(calls: list[str], monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(shutil, "which", lambda name: f"/usr/bin/{name}")
+    monkeypatch.setattr(engine, "running", lambda: "dockerd" in calls)
+    monkeypatch.setattr(engine, "ensure", lambda *_: calls.append("dockerd"))
+
+
+@pytest.mark.usefixtures("stopped_docker")
+def test_down_removes_the_hosts_of_a_stopped_docker(
+    lab: Settings, calls: list[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(keys, "close_connections", lambda _: None)
+    monkeypatch.setattr("lab.network.remove", lambda *_: None)
+    cli.down(Console(lab.directory, "down", 1), lab)
+    assert calls == ["dockerd", "docker rm --force --volumes sutazai-lab-node-1 sutazai-lab-node-2 sutazai-lab-mirror"]
+
+
+@pytest.mark.usefixtures("stopped_docker")
+def test_another_checkouts_hosts_in_a_stopped_docker_are_left_alone(
+    tmp_path: Path, calls: list[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    other = make_lab(tmp_path / "other", "small")
+    for name in ("installed.install_collection", "installed.ensure_inventory", "__main__.check_machine"):
+        monkeypatch.setattr(f"lab.{name}", lambda *_: None)
+    monkeypatch.setattr("lab.image.ensure", lambda *_: pytest.fail("The lab continued."))
+    with pytest.raises(LabError, match="another checkout"):
+        cli.hosts_up(Console(other.directory, "hosts", 7), other, "hosts")
+    assert calls == ["dockerd"]
