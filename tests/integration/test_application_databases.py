@@ -22,6 +22,7 @@ from tests.integration.ports import free_ports
 from tests.integration.postgresql_server import CHECKOUT, Server, connect, installed
 from tests.unit.roles.rendering import Role
 from tests.unit.roles.test_application_postgresql import application, role_files
+from tests.unit.roles.test_database_roles import patroni, template
 
 PASSWORD = "0123abcd"
 pytestmark = pytest.mark.skipif(not installed(), reason="PostgreSQL is not installed")
@@ -113,6 +114,51 @@ def test_a_database_is_private_and_not_exported_until_it_is_deleted(server: Serv
         query(server, "reader", "app_b", "SELECT 1")
     assert "does not belong to an application" in apply(server, "reader", state="absent")["msg"]
     assert apply(server, "app_b", state="absent")["changes"] == ["drop the database app_b", "drop the role app_b"]
+
+
+def test_patronis_rules_need_tls_and_a_password_and_confine_each_account(server: Server) -> None:
+    assert apply(server, "app_confined")["changed"]
+    with connect(server.login()) as connection:
+        for user in ("plain", "chief", "copier", "rewinder"):
+            connection.execute(f"CREATE USER {user} PASSWORD '{PASSWORD}'")
+
+    def log_in(user: str, **options: str) -> None:
+        login = {"dbname": "postgres", "password": PASSWORD, "sslmode": "require", **options}
+        psycopg.connect(host="127.0.0.1", port=server.port, user=user, **login).close()
+
+    accounts = {"patroni_superuser": "chief", "patroni_replication_user": "copier", "patroni_rewind_user": "rewinder"}
+    rules = patroni(platform_subnet="127.0.0.0/8", applications=[{}], **accounts)["postgresql"]["pg_hba"]
+    write_hba(server, ["local all postgres trust", *rules])
+    try:
+        log_in("plain")
+        log_in("app_confined", dbname="app_confined")
+        for user in ("app_confined", *accounts.values()):
+            with pytest.raises(psycopg.OperationalError, match=r"pg_hba\.conf rejects"):
+                log_in(user)
+        with pytest.raises(psycopg.OperationalError, match="no encryption"):
+            log_in("plain", sslmode="disable")
+        with pytest.raises(psycopg.OperationalError, match="password authentication failed"):
+            log_in("plain", password="wrong")
+    finally:
+        write_hba(server, application_rules())
+        apply(server, "app_confined", state="absent")
+        with connect(server.login()) as connection:
+            connection.execute("DROP ROLE plain, chief, copier, rewinder")
+
+
+def test_only_pgbouncer_reads_password_hashes_and_only_those_of_ordinary_users(server: Server) -> None:
+    users = {"ordinary": "", "super": "SUPERUSER", "copying": "REPLICATION", "locked": "NOLOGIN"}
+    users["expired"] = "VALID UNTIL '2000-01-01'"
+    lookup = "SELECT username FROM unnest(%s::text[]) AS name, pgbouncer.get_auth(name) WHERE password IS NOT NULL"
+    with connect(server.login()) as connection, connection.transaction(force_rollback=True):
+        for user, attribute in (users | {"pgbouncer_auth": ""}).items():
+            connection.execute(f"CREATE USER {user} {attribute} PASSWORD '{PASSWORD}'")
+        connection.execute(template("pgbouncer", "auth.sql.j2"))
+        connection.execute("SET ROLE pgbouncer_auth")
+        assert connection.execute(lookup, [list(users)]).fetchall() == [("ordinary",)]
+        connection.execute("SET ROLE ordinary")
+        with pytest.raises(psycopg.errors.InsufficientPrivilege):
+            connection.execute(lookup, [list(users)])
 
 
 def test_missing_prerequisites_fail_before_any_change(server: Server) -> None:
