@@ -275,6 +275,8 @@ def test_the_reader_finds_pages_and_deletes_tasks_and_nothing_else(database, wri
     async def run():
         history = History(settings_of(database, "history_reader"))
         mine = [task for task, request in tasks.items() if request.tenant_id == 1500][::-1]
+        for other_tenant in (1499, 1501):
+            await history.delete(other_tenant, mine)
         first, more = await history.page(1500, None, NEWEST, 6, 9999)
         rest, no_more = await history.page(1500, None, first[-1].number, 6, 9999)
         assert [each.task_id for each in first + rest] == mine and (more, no_more) == (True, False)

@@ -121,6 +121,22 @@ def test_published_ports_are_closed_except_to_their_sources():
     assert allowed(text, 8005, "published") == allowed(text, 8005) == {"outsider"}
 
 
+@pytest.mark.parametrize(
+    ("hook", "matching", "verdict"),
+    [
+        ("forward", ["ct status dnat", 'oifname "docker0"'], "goto published"),
+        ("forward", ["ct status dnat"], "goto published"),
+        ("forward", ['oifname "docker0"'], "counter drop"),
+        ("forward", ["ct status dnat", 'iifname "docker0"'], "goto agent_egress"),
+        ("input", ['iifname "docker0"'], "goto agent_egress"),
+    ],
+)
+def test_a_containers_new_connection_reaches_the_chain_that_filters_it(hook, matching, verdict):
+    body = rules("agents").partition(f"hook {hook} ")[2].partition("\n  }")[0]
+    verdicts = re.findall(rf"(?m)^ *(?:{'|'.join(matching)})? (accept|goto \w+|counter drop)$", body)
+    assert verdicts[:1] == [verdict]
+
+
 def test_agents_reach_only_their_servers():
     text = rules("agents")
     assert allowed(text, 6379, "agent_egress") == {"redis", "redis_removed"}

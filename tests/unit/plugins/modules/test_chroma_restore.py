@@ -96,6 +96,7 @@ def test_what_was_there_is_there_again(chroma, take, capsys):
     refused = restore(capsys, path=path, port=chroma)
     assert "Nothing was changed, because Chroma already has 2 collections" in refused["msg"]
     server.ask("DELETE", "/collections/empty")
+    assert "Nothing was changed" in restore(capsys, path=path, port=chroma)["msg"]
     server.ask("POST", "/collections", {"name": "since"})
     looked = restore(capsys, check=True, path=path, port=chroma, replace_data=True)
     assert sorted(looked["removed"]) == ["since", "some"] and "since" in held(server)

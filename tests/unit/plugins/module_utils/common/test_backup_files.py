@@ -180,6 +180,8 @@ def test_rabbitmqs_definitions_are_counted(program):
     [
         (f'{LAST} echo broken > "$last"', "wrote no JSON"),
         (f"{LAST} echo '{{}}' > \"$last\"", "no users or no virtual hosts"),
+        (LAST + """echo '{"users": [{}]}' > "$last" """, "no users or no virtual hosts"),
+        (LAST + """echo '{"vhosts": [{}]}' > "$last" """, "no users or no virtual hosts"),
         ("echo node is down >&2; exit 69", "rabbitmqctl exited with status 69: node is down"),
     ],
 )

@@ -157,6 +157,12 @@ def test_a_server_that_could_not_be_followed_is_refused(change: dict[str, object
     assert said in problem
 
 
+def test_missing_additional_doubled_and_changed_rows_are_all_examined() -> None:
+    source = {0: (1, 7), 1: (1, 7), 3: (comparing.ROWS_AT_A_LOOK, 7), 4: (1, 7)}
+    copy = {0: (1, 7), 2: (1, 7), 3: (2 * comparing.ROWS_AT_A_LOOK, 7), 4: (1, 8)}
+    assert list(comparing.portions(source, copy)) == [[1, 2, 3], [4]]
+
+
 def test_a_row_is_wrong_only_if_nobody_changed_it_meanwhile() -> None:
     before, after = {"same": (1, 1), "moved": (1, 2), "lost": (1, 3)}, {"same": (1, 1), "moved": (1, 9), "lost": (1, 3)}
     copy = {"same": (1, 1), "moved": (1, 5), "doubled": (2, 4)}
