@@ -84,3 +84,12 @@ def test_a_task_that_writes_a_secret_hides_its_diff() -> None:
         if (arguments := task.get(f"sutazai.platform.{module}"))
         if (secret := secret_in(role, arguments.get("files")))
     )
+
+
+def test_no_task_prints_a_diff_without_the_option() -> None:
+    """A task's `diff` overrides the command line in both directions."""
+    assert_none(
+        (role, task["name"])
+        for role, task in entries("tasks")
+        if task.get("diff") and "ansible_diff_mode" not in str(task["diff"])
+    )

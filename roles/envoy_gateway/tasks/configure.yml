@@ -20,7 +20,7 @@
         mode: "0755"
       - path: "{{ __envoy_gateway_unit }}"
         content: "{{ lookup('sutazai.platform.template', 'envoy-gateway.service.j2') }}"
-  diff: "{{ envoy_gateway_routes.consumers | default([]) | length == 0 }}" # their keys' digests are secrets
+  diff: "{{ ansible_diff_mode and envoy_gateway_routes.consumers | default([]) | length == 0 }}" # their keys' digests are secrets
 
 - name: Apply the Envoy listeners, routes, clusters and endpoints
   sutazai.platform.envoy_resources:
@@ -29,4 +29,4 @@
     group: "{{ __envoy_gateway_user }}"
     admin_url: "{{ __envoy_gateway_admin_url }}"
     wait_seconds: "{{ envoy_gateway_wait_seconds }}"
-  diff: "{{ envoy_gateway_routes.consumers | default([]) | length == 0 }}"
+  diff: "{{ ansible_diff_mode and envoy_gateway_routes.consumers | default([]) | length == 0 }}"

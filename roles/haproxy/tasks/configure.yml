@@ -36,4 +36,4 @@
       - path: "{{ haproxy_tls_reload_directory }}/haproxy"
         content: "{{ lookup('sutazai.platform.template', 'reload-certificates.j2') }}"
         mode: "0755"
-  diff: "{{ __haproxy_callers | length == 0 }}" # consumers add key digests and the signing key to the file
+  diff: "{{ ansible_diff_mode and __haproxy_callers | length == 0 }}" # consumers add key digests and the signing key to the file

@@ -23,7 +23,7 @@
       - path: "{{ kong_tls_reload_directory }}/kong"
         content: "{{ lookup('sutazai.platform.template', 'reload.sh.j2') }}"
         mode: "0755"
-  diff: "{{ kong_routes.consumers | default([]) | length == 0 }}" # their keys' digests are secrets
+  diff: "{{ ansible_diff_mode and kong_routes.consumers | default([]) | length == 0 }}" # their keys' digests are secrets
 
 - name: Write Kong's credentials for the trace endpoint
   sutazai.platform.files:
