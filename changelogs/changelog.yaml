@@ -45,6 +45,7 @@ releases:
         - A Redis password rotation and a migration's switchover cannot run at the same time.
         - A drain or a replacement stops if the other Sentinels of an application's Redis disagree about the master.
         - RabbitMQ's restores work with short-lived queues and operator policies.
+        - The roles ``haproxy``, ``kong`` and ``envoy_gateway`` print configuration diffs only with ``--diff``.
         - base - the role no longer overrides Redis's ``vm.overcommit_memory``.
         - consul - ``.consul`` resolves on Debian 12's cloud images, and when systemd-resolved has a global DNS server.
         - failover - process faults no longer make Patroni's watchdog reset the host.
