@@ -169,7 +169,7 @@ GROUPS |= {group: ["pg-1"] for group in ("chroma", "qdrant", "mesh", "registry")
 # For what playbooks ask besides the roles.
 SILENT = """
 from ansible.module_utils.basic import AnsibleModule
-AnsibleModule(argument_spec={"print_problems": {}}, supports_check_mode=True).exit_json(changed=False, plan={})
+AnsibleModule({"print_problems": {}, "restoring": {}}, supports_check_mode=True).exit_json(changed=False, plan={})
 """
 
 
