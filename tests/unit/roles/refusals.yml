@@ -66,13 +66,14 @@
 - file: roles/patroni/tasks/scale_in.yml
   safe: {patroni_removed_members: [b], __patroni_parting: [b], __patroni_before: {refused: []}, __patroni_ready: {healthy: true, leader: a}}
   stops: [{__patroni_before: {refused: [too few members]}}, {__patroni_ready: {healthy: false}}, {__patroni_ready: {leader: b}}]
-- &another_leader
-  file: roles/patroni/tasks/retire.yml
+- file: roles/patroni/tasks/retire.yml
   task: is the leader
   safe: {__patroni_cluster: {leader: b}}
   stops: [{__patroni_cluster: {leader: a}}, {__patroni_cluster: {leader: ""}}]
-- <<: *another_leader
-  file: roles/patroni/tasks/rejoin.yml
+- file: roles/patroni/tasks/rejoin.yml
+  task: is the leader
+  safe: {__patroni_cluster: {leader: b}}
+  stops: [{__patroni_cluster: {leader: a}}, {__patroni_cluster: {leader: ""}}]
 - file: roles/redis/tasks/retire.yml
   safe: {__redis_left: {cluster_member: false, replication_member: false, sentinel_member: false}}
   stops: [{__redis_left: {cluster_member: true}}, {__redis_left: {replication_member: true}}, {__redis_left: {sentinel_member: true}}]
@@ -82,16 +83,20 @@
 - file: roles/chroma/tasks/retire.yml
   safe: {__chroma_left: {stat: {exists: true}}, __chroma_count: {json: 0}}
   stops: [{__chroma_count: {json: 1}}]
-- &standby_ready
-  file: roles/neo4j/tasks/retire.yml
+- file: roles/neo4j/tasks/retire.yml
   safe:
     neo4j_members: [a, b]
     __neo4j_left: {stat: {exists: true}}
     __neo4j_standby_status: {holds_lock: true, peer: [b], standby_ready: true}
   stops: [{__neo4j_standby_status: {standby_ready: false}}]
   continues: [{__neo4j_standby_status: {standby_ready: false, holds_lock: false}}]
-- <<: *standby_ready
-  file: roles/neo4j/tasks/drain.yml
+- file: roles/neo4j/tasks/drain.yml
+  safe:
+    neo4j_members: [a, b]
+    __neo4j_left: {stat: {exists: true}}
+    __neo4j_standby_status: {holds_lock: true, peer: [b], standby_ready: true}
+  stops: [{__neo4j_standby_status: {standby_ready: false}}]
+  continues: [{__neo4j_standby_status: {standby_ready: false, holds_lock: false}}]
 - file: roles/neo4j/tasks/standby_leave.yml
   safe: {__neo4j_has_data: true, __neo4j_standby_status: {state: primary}}
   stops: [{__neo4j_has_data: false}, {__neo4j_standby_status: {state: standby}}, {__neo4j_standby_status: {state: waiting}}]
@@ -140,14 +145,16 @@
 - file: playbooks/migrate/force_rollback.yml
   safe: {migration_force_confirm: "true", __migration_failures: {}}
   stops: [{migration_force_confirm: "{{ undef() }}"}, {migration_force_confirm: "false"}, {__migration_failures: {redis: down}}]
-- &no_rollback_after_the_end
-  file: playbooks/parts/migrate/tasks/redis/check.yml
+- file: playbooks/parts/migrate/tasks/redis/check.yml
   task: rollback is requested
   safe: {__migration_back: true, migration_step: {name: switch}}
   stops: [{migration_step: {name: end}}]
   continues: [{__migration_back: false, migration_step: {name: end}}]
-- <<: *no_rollback_after_the_end
-  file: playbooks/parts/migrate/tasks/containers/check.yml
+- file: playbooks/parts/migrate/tasks/containers/check.yml
+  task: rollback is requested
+  safe: {__migration_back: true, migration_step: {name: switch}}
+  stops: [{migration_step: {name: end}}]
+  continues: [{__migration_back: false, migration_step: {name: end}}]
 - file: roles/redis_copier/tasks/compare.yml
   task: Fail if
   safe: {redis_copier_result: {problems: [], different: []}}
