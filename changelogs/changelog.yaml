@@ -49,6 +49,7 @@ releases:
         - base - the role no longer overrides Redis's ``vm.overcommit_memory``.
         - consul - ``.consul`` resolves on Debian 12's cloud images, and when systemd-resolved has a global DNS server.
         - failover - process faults no longer make Patroni's watchdog reset the host.
+        - haproxy - when the virtual IP address moves, waiting clients get their response or a reset. Before, they waited until their timeout.
         - neo4j - a restore no longer takes ``-e restore_replace_data=false`` for consent.
         - patroni - a promotion waits for a slow backup repository twice instead of 5 times.
         - redis - the old master accepts no writes during a Sentinel switchover. Such writes were lost.

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import contextlib
+import http.client
+import ssl
 import time
 
 import pytest
@@ -67,3 +70,20 @@ def test_a_load_balancer_that_is_killed_loses_the_address_at_once(platform):
     eventually(lambda: "Entering BACKUP STATE" in said())
     time.sleep(5)  # who wanted it back would take it after three announcements
     assert holders(platform) == [after]
+
+
+@pytest.mark.disruptive
+def test_a_waiting_client_gets_its_response_after_the_address_has_moved(platform):
+    """A paused HAProxy delays the response and loses the address."""
+    node = platform.nodes[holder(platform)]
+    context = ssl.create_default_context(cafile=f"{node.variables['platform_state_directory']}/pki/ca.crt")
+    connection = http.client.HTTPSConnection(node.variables["platform_vip"], timeout=60, context=context)
+    with contextlib.closing(connection):
+        connection.connect()
+        node.run("systemctl kill --signal=STOP haproxy")
+        try:
+            connection.request("GET", "/%2e%2e/")
+            holder(platform, other_than=node.name)
+        finally:
+            node.run("systemctl kill --signal=CONT haproxy")
+        assert connection.getresponse().status == 400
