@@ -3,8 +3,6 @@
 
 # Servers that CI doesn't have.
 - {tests: test_kong_server|test_access_matrix, reason: there is no kong}
-- {tests: test_patroni_cluster, reason: Patroni or PostgreSQL isn't installed}
-- {tests: test_memory|test_chroma_restore|test_migration_vectors, reason: there is no Chroma}
 - {tests: test_migration_neo4j, reason: there is no Neo4j}
 - {tests: test_redis_copier, reason: REDIS_SERVER_NEWER names no Redis}
 - {tests: test_consul_versions, reason: the lab hasn't got Consul}

@@ -102,7 +102,7 @@ def build() -> None:
     from lab.settings import load
 
     settings = load(CHECKOUT)
-    wanted = [each for each in builds.load() if each.default and each.name in ("consul", "fabio", "envoy")]
+    wanted = [each for each in builds.load() if each.default and each.name in ("consul", "fabio", "envoy", "chroma")]
     if all(builds.cached(settings, artifact) for artifact in wanted):
         return
     settings.directory.mkdir(parents=True, exist_ok=True)

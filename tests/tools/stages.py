@@ -35,7 +35,7 @@ NEW_HOSTS = Step("new hosts", [*LAB, "hosts"], needs=[REMOVE_LAB.name], show=Tru
 CONVERGE = Step("converge", [*LAB, "up"], needs=[NEW_HOSTS.name], show=True)
 CURL = Step("the printed curl command works", [*TOOL, "curl"], needs=[CONVERGE.name])
 SECOND_RUN = Step("second run changes nothing", [*TOOL, "again"], needs=[CONVERGE.name])
-BINARIES = Step("Consul, Fabio and Envoy", [PYTHON, "-m", "tests.tools.servers"])
+BINARIES = Step("Consul, Fabio, Envoy and Chroma", [PYTHON, "-m", "tests.tools.servers"])
 RUNTIME_VENV = Step("the runtime's virtual environment", [PYTHON, "-m", "tests.tools.runtime", "venv"])
 ANSIBLE_LINT = Step(
     "ansible-lint", [PYTHON, "-m", "tests.tools.ansible_lint", "--offline", "--profile", "production", "--nocolor"]

@@ -106,7 +106,7 @@ SUITES = {
         (*COLLECTION, "tests/integration"),
         LOOPBACK,
         lambda: [stages.loopback_tests("stores", "tests/integration")],
-        (*dependencies.SERVERS, "knot"),
+        (*dependencies.SERVERS, "knot", "patroni", "python3-pysyncobj"),
     ),
     "runtime": Suite(
         "Loopback: the processes of the agent, the workers, the autoscaler and the Redis copier; agent frameworks",
