@@ -187,11 +187,12 @@ def test_the_settings_survive_a_reboot(guest: Guest) -> None:
 
 
 def test_written_files_survive_a_power_cut(guest: Guest) -> None:
-    # Without periodic writeback, the result does not depend on the time until the power cut.
+    # Writeback waits for an hour, so the result does not depend on the time until the power cut. An interval of 0 would start the
+    # flusher as soon as a file changes.
     guest.shell("""
         cd /srv
         echo old | tee replaced in-place removed
-        sysctl vm.dirty_writeback_centisecs=0
+        sysctl vm.dirty_writeback_centisecs=360000 vm.dirty_expire_centisecs=360000
         mount -o remount,commit=3600,noauto_da_alloc /
         sync
         echo new > unflushed
