@@ -206,6 +206,10 @@ def test_a_setting_that_waits_for_a_restart_is_taken_over_member_by_member(clust
         MEMBERS,
         hosts,
         cluster.port,
+        debian=12 if "patroni 3." in subprocess.check_output([PATRONI, "--version"], text=True) else 13,
+        # With Patroni 3, the role reads the leader's settings through its socket.
+        over={"__patroni_socket_directory": str(cluster.directory / found["leader"]), "ansible_become": False},
+        patroni_postgresql_port=cluster.database_port,
         patroni_rest_password=PASSWORD,
         patroni_health_timeout_seconds=WAIT_SECONDS,
     )
