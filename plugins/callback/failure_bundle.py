@@ -261,6 +261,9 @@ class CallbackModule(CallbackBase):
                     value = templar.template(raw)
                 except Exception:
                     value = raw  # undefined here, then it isn't known here either
+                if isinstance(value, dict) and value.get("failed") is True:
+                    # A registered result with a name such as __pki_keys would otherwise hide its own error message.
+                    value = {part: inner for part, inner in value.items() if part != "msg"}
                 found |= secret_values({name: value})
                 if name == "applications":
                     of_applications |= confidential.in_settings(native(value))

@@ -24,7 +24,7 @@ _SECRET_NAME = re.compile(
 _HARMLESS_NAME = re.compile(
     r"(?:_(?:file|files|path|paths|dir|directory|days|seconds|minutes|hours|bytes|bits|type|length|size|name|names|"
     r"count|policy|policies|group|mode|method|scope|ttl|url|port|enabled|required|encryption|algorithm|fingerprint|usage)"
-    r"|public_?keys?|^host_?keys?|^known_hosts|^sort_?keys?|^primary_?keys?)$"
+    r"|public_?keys?|^host_?keys?|^known_hosts|^sort_?keys?|^primary_?keys?|^pki_replace_keys)$"
 )
 _SETTING = re.compile(r"""(?<![\w.-])(?P<name>[\w.-]{2,80})["']?\s*[:=]\s*""")
 _SIGN = re.compile(r"[\\%&+']")
@@ -271,6 +271,8 @@ class Redactor:
         name, between, value = match.groups()
         bare = value.strip("\\\"'")
         if not is_secret_name(name) or bare.lower() in _HARMLESS_VALUES or bare.startswith(("/", "{{", MARK)):
+            return match[0]
+        if match.string.startswith(MARK, match.start(3)):  # an unquoted value ends before the mark's bracket
             return match[0]
         opening = re.match(r"\\*[\"']", value)
         closing = re.search(r"\\*[\"']$", value)

@@ -115,3 +115,9 @@ def test_a_secret_of_several_lines_in_a_files_content_is_redacted(tmp_path):
     text = "".join(path.read_text() for path in bundle.iterdir())
     assert "user: ann" in text
     assert "horse" not in text and "staple" not in text
+
+
+def test_a_result_with_a_secret_name_keeps_its_error_message(tmp_path):
+    task = {"ansible.builtin.fail": {"msg": "The key {{ app_password }} is wrong"}, "register": "keys"}
+    play = {"hosts": "localhost", "gather_facts": False, "vars": {"app_password": SECRET}, "tasks": [task]}
+    assert "failed: The key [redacted] is wrong" in run(tmp_path, json.dumps([play])).stdout.split("WHY IT FAILED")[1]

@@ -70,6 +70,7 @@ def test_names_of_secrets(name):
         "passed",
         "sort_keys",
         "password_encryption",
+        "pki_replace_keys",
     ],
 )
 def test_names_of_harmless_things(name):
@@ -115,6 +116,10 @@ def test_twice_is_once(secrets, text):
     redactor = Redactor(secrets)
     once = redactor.text(text)
     assert redactor.text(once) == once
+
+
+def test_a_known_secret_in_a_setting_gets_one_mark():
+    assert Redactor(["horse-battery"]).text("-e password=horse-battery") == f"-e password={MARK}"
 
 
 @given(
