@@ -38,6 +38,8 @@ def agents_by_host() -> dict[str, int]:
 
 @pytest.mark.parametrize("first", HOSTS)
 def test_the_platform_returns_from_a_cold_start_by_itself(first, platform):
+    text = uuid.uuid4().hex
+    stores = application_data(platform, text)
     with clients(timeout_seconds=10, memory=platform.has_memory) as ledger:
         ledger.wait_for_service()
         subprocess.run(["docker", "kill", *map(LAB.container, HOSTS)], check=True, capture_output=True)
@@ -53,6 +55,7 @@ def test_the_platform_returns_from_a_cold_start_by_itself(first, platform):
         f"\nserving after {serving:.0f} s with {placement}, agents on every host after {spread:.0f} s: {ledger.figures()}"
     )
     assert ledger.losses() == {}
+    assert [store for store, seen in application_data(platform, "later").items() if text in seen] == list(stores)
     wait_until_healthy(meanwhile=ledger.insert_row)
 
 

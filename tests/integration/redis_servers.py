@@ -14,7 +14,7 @@ BINARY = os.environ.get("REDIS_SERVER") or shutil.which("redis-server")
 PASSWORD = "integration-password"
 FOR_SENTINELS = "+multi +slaveof +ping +exec +subscribe +config|rewrite +role +publish +info +client|setname +client|kill +script|kill"
 USERS = f"""\
-user default off resetpass resetkeys resetchannels -@all
+user default off resetpass ~* &* +@all
 user admin on >{PASSWORD} ~* &* +@all
 user replication on >{PASSWORD} resetkeys resetchannels -@all +sync +psync +replconf +ping
 user sentinel on >{PASSWORD} resetkeys &* -@all {FOR_SENTINELS}
