@@ -16,7 +16,10 @@ from ansible_collections.sutazai.platform.plugins.plugin_utils.stored_keys impor
 NEW_PLATFORM = "new-platform"
 EFFECTS = {
     IDENTITY: "Requests then fail until the agents are updated. A rotation that keeps the old key in the list avoids that.",
-    APPLICATIONS: "The applications then lose access to their stores until the run finishes, and their Redis needs a restart.",
+    APPLICATIONS: (
+        "The applications then lose access to their stores, and the run stops at the login to their Redis. "
+        "Restart it as docs/incidents/troubleshooting.md#a-key-is-lost describes, and repeat the command."
+    ),
 }
 
 

@@ -91,8 +91,7 @@ def _form(nodes: list[Node], world: World, goal: Goal) -> Step:
         # Whoever is silent could be the master.
         return Step(
             "blocked",
-            why="No sentinel monitors a master yet. The first master is chosen only when all servers and sentinels "
-            f"are reachable. {silent[0]}",
+            why=f"No sentinel reports a master, and a server or sentinel could not be queried: {silent[0]}",
         )
     answered = [one for one in world.servers.values() if not one.error]
     loading = [one.name for one in answered if one.loading]
