@@ -299,7 +299,7 @@ class CallbackModule(CallbackBase):
             if failure["how"] == "unreachable":
                 self._notes.append(f"No logs were collected from {host.get_name()}: the host is unreachable.")
                 continue
-            if "preflight" in os.path.basename(task.get_path() or "") or self._is_local(failure):
+            if re.search("preflight|check_keys", os.path.basename(task.get_path() or "")) or self._is_local(failure):
                 continue  # the message says it all; nothing has happened on a host
             role = task._role.get_name() if task._role else ""
             names = [group.get_name() for group in host.get_groups()]
