@@ -71,9 +71,7 @@ class Proxy:
         self.tls.verify_mode = ssl.CERT_REQUIRED
 
     def start_redis(self, address: str, *more: str) -> None:
-        users = USERS.replace(
-            "user default off resetpass resetkeys resetchannels -@all", "user default on >old ~* +@all"
-        )
+        users = USERS.replace("user default off resetpass", "user default on >old")
         (self.directory / "users.acl").write_text(users)
         options = f"""--bind {address} --port 0 --tls-port {self.ports["redis_server"]} --tls-cert-file host.crt
             --tls-key-file host.key --tls-ca-cert-file ca.crt --tls-replication yes --aclfile users.acl
