@@ -17,10 +17,11 @@ pytestmark = pytest.mark.hosts("clients")
 
 @pytest.fixture(scope="module", autouse=True)
 def _programs(platform):
+    """Each pytest worker runs this, so apt waits for the others' lock."""
     for node in platform.group("clients")[:1]:
         node.run(
-            "command -v psql redis-cli >/dev/null && python3 -c 'import pika' 2>/dev/null || DEBIAN_FRONTEND=noninteractive "
-            "apt-get install -y -qq --no-install-recommends postgresql-client redis-tools python3-pika >/dev/null"
+            "DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends --no-upgrade "
+            "-o DPkg::Lock::Timeout=100 postgresql-client redis-tools python3-pika >/dev/null"
         )
 
 
