@@ -28,6 +28,7 @@ releases:
         - docker - the role installs ``apparmor`` where the kernel enables it. Without the package, containers ran unconfined.
       bugfixes:
         - Redis keeps the writes of transactions and scripts when it loads its AOF. Before, a restart of all its hosts lost the recent ones.
+        - A Consul snapshot is retried after any error except a rejected token, so an election no longer fails the backup.
         - A failing application or a lost volume no longer leaves new hosts without monitoring and off-site backups.
         - The playbook ``rotate_secrets`` updates the Redis exporter and the Redis copier. Playbooks reject a signing key that a running agent lacks.
         - Preflight rejects data directories that systemd hides, and the metrics stores' disk checks include the root file system.

@@ -120,7 +120,7 @@ def test_a_backup_is_taken_and_nobody_else_reads_it(node):
     timer = node.host.service("consul-snapshot.timer")
     assert timer.is_running
     assert timer.is_enabled
-    node.run("systemctl start consul-snapshot.service")
+    node.run("systemctl start consul-snapshot.service || ! journalctl --unit consul-snapshot --lines 20")
     newest = node.run("ls -1 /var/lib/consul-snapshots/*.snap | tail -n 1").strip()
     assert node.host.file("/var/lib/consul-snapshots").mode == 0o700
     assert node.host.file(newest).mode == 0o600

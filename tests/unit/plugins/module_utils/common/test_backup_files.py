@@ -300,8 +300,9 @@ def test_an_old_backup_is_a_problem(any_backup, age, limit, said):
     assert bool(said) == bool(problem)
 
 
-def test_a_snapshot_that_was_cut_short_is_asked_for_again(program, tmp_path):
-    once = f"[ -e {tmp_path}/once ] || {{ touch {tmp_path}/once; echo 'read: connection reset by peer' >&2; exit 1; }};"
+@pytest.mark.parametrize("error", ["read: connection reset by peer", "response code: 500 (No cluster leader)"])
+def test_a_failed_snapshot_is_retried(program, tmp_path, error):
+    once = f"[ -e {tmp_path}/once ] || {{ touch {tmp_path}/once; echo '{error}' >&2; exit 1; }};"
     script = CONSUL.replace("save)", f"save) {once}")
     done, backups = program("consul", program.commands / "consul", "http://127.0.0.1:8500", "/t", consul=script)
     assert done.returncode == 0, done.stderr
@@ -310,7 +311,7 @@ def test_a_snapshot_that_was_cut_short_is_asked_for_again(program, tmp_path):
 
 
 def test_a_refused_snapshot_is_not_asked_for_again(program):
-    script = CONSUL.replace("save)", "save) echo 'Permission denied' >&2; exit 1;")
+    script = CONSUL.replace("save)", "save) echo 'Unexpected response code: 403 (ACL not found)' >&2; exit 1;")
     done, backups = program("consul", program.commands / "consul", "http://127.0.0.1:8500", "/t", consul=script)
     assert done.returncode == 1
     assert "attempt" not in done.stdout
