@@ -74,6 +74,10 @@ def lines_matching(pattern: re.Pattern[str], names: Iterable[str]) -> list[str]:
     ]
 
 
+def as_list(value: Any) -> list[Any]:
+    return value if isinstance(value, list) else [value]
+
+
 def assert_none(offenders: Iterable[object]) -> None:
     """Prints every offender. For `assert offenders == []`, pytest prints only the first."""
     __tracebackhide__ = True

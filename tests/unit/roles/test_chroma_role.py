@@ -95,19 +95,6 @@ def test_systemd_understands_the_unit(tmp_path):
     )
 
 
-@pytest.mark.parametrize(("collections", "may_go"), [(0, True), (1, False), (250, False)])
-def test_a_shard_that_has_collections_is_not_removed(collections, may_go):
-    leaving = role(inventory_hostname="memory-3", __chroma_count={"json": collections})
-    tasks = leaving.loader.load_from_file(str(leaving.directory / "tasks/retire.yml"), trusted_as_template=True)
-    steps = next(task["block"] for task in tasks if "block" in task)
-    modules = [next(key for key in step if "." in key) for step in steps]
-    refusal = modules.index("ansible.builtin.assert")
-    assert refusal < modules.index("sutazai.platform.clustered_service")
-    checked = steps[refusal]["ansible.builtin.assert"]
-    assert leaving.templar.evaluate_conditional(checked["that"]) is may_go
-    assert f"memory-3 still has {collections} collections" in leaving.templar.template(checked["fail_msg"])
-
-
 def test_a_restore_is_staged_on_the_data_disk():
     assert role(chroma_data_directory="/data").value("__chroma_restore_staging").startswith("/data/")
 

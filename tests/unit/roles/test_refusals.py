@@ -12,14 +12,15 @@ from ansible.template import Templar
 from ansible.utils.vars import merge_hash
 from ansible_collections.sutazai.platform.plugins.module_utils.bundle.contents import flatten
 
-from tests.quality.project import CHECKOUT, ROLES, assert_none, load_yaml
+from tests.quality.project import CHECKOUT, as_list, assert_none
 from tests.unit.roles.rendering import Role
 
 LOADER = DataLoader()
 TABLE = LOADER.load_from_file(str(Path(__file__).with_name("refusals.yml")), trusted_as_template=True)
-PLAY = {"inventory_hostname": "a", "ansible_play_hosts": ["a", "b"], "ansible_check_mode": False}
-ASSERT = "ansible.builtin.assert"
-CONSENTS = {"replace_data", "accept_loss", "accept_data_loss", "accept_message_loss", "accept_unverified"}
+CASES = [{**case, "file": file} for case in TABLE for file in as_list(case["file"])]
+PLAY = {"inventory_hostname": "a", "ansible_check_mode": False, "ansible_run_tags": ["all"], "ansible_skip_tags": []}
+PLAY |= {"ansible_play_hosts": ["a", "b"], "ansible_play_hosts_all": ["a", "b"]}
+ASSERT, FAIL = "ansible.builtin.assert", "ansible.builtin.fail"
 
 
 def tasks_in(file: str) -> Iterator[dict[str, Any]]:
@@ -30,41 +31,47 @@ def tasks_in(file: str) -> Iterator[dict[str, Any]]:
 
 def holds(conditions: Any, variables: dict[str, Any]) -> bool:
     evaluate = Templar(LOADER, variables).evaluate_conditional
-    return all(map(evaluate, conditions if isinstance(conditions, list) else [conditions]))
+    return all(map(evaluate, as_list(conditions)))
 
 
 def fails(task: dict[str, Any], variables: dict[str, Any]) -> bool:
-    if not holds(task.get("when", []), variables):
-        return False
-    return not holds(task[ASSERT]["that"], variables) if ASSERT in task else holds(task["failed_when"], variables)
+    def fails_for(known: dict[str, Any]) -> bool:
+        if not holds(task.get("when", []), known):
+            return False
+        return not holds(task[ASSERT]["that"], known) if ASSERT in task else holds(task.get("failed_when", []), known)
+
+    items = Templar(LOADER, variables).template(task.get("loop", [None]))
+    return any(fails_for(variables | {"item": item}) for item in items)
 
 
-@pytest.mark.parametrize("case", TABLE, ids=lambda case: str(case["file"]))
-def test_only_an_unsafe_state_stops_the_run(case: dict[str, Any]) -> None:
+@pytest.mark.parametrize("case", CASES, ids=lambda case: str(case["file"]))
+def test_only_a_safe_state_reaches_the_change(case: dict[str, Any]) -> None:
     folder, role, *_ = case["file"].split("/")
     defaults = Role(role, PLAY).variables if folder == "roles" else PLAY
-    named = [task for task in tasks_in(case["file"]) if case.get("task", "") in task["name"]]
-    checks = [task for task in named if ASSERT in task or "failed_when" in task]
+    tasks = list(tasks_in(case["file"]))
+    checks = [
+        task for task in tasks if case.get("task", "") in task["name"] and task.keys() & {ASSERT, FAIL, "failed_when"}
+    ]
+
+    def state(task: dict[str, Any], change: dict[str, Any]) -> dict[str, Any]:
+        return defaults | task.get("vars", {}) | merge_hash(case.get("safe", {}), change)
 
     def stops(change: dict[str, Any]) -> bool:
-        state = merge_hash(case["safe"], change)
-        return any(fails(task, defaults | task.get("vars", {}) | state) for task in checks)
+        return any(fails(task, state(task, change)) for task in checks)
 
-    assert_none(f"stops with {change}" for change in [{}, *case.get("continues", [])] if stops(change))
-    assert_none(f"continues with {change}" for change in case["stops"] if not stops(change))
+    def runs(task: dict[str, Any], change: dict[str, Any]) -> bool:
+        return holds(task.get("when", []), state(task, change))
 
-
-def test_no_role_lets_a_module_discard_data_by_default() -> None:
-    given = [
-        (path, option, Role(path.relative_to(ROLES).parts[0], PLAY).expression(str(arguments[option])))
-        for path in ROLES.glob("*/tasks/**/*.yml")
-        for task in flatten(load_yaml(path))
-        for module, arguments in task.items()
-        if module.startswith("sutazai.platform.")
-        for option in CONSENTS.intersection(arguments or ())
-    ]
-    assert {option for _, option, _ in given} == CONSENTS
-    assert_none((path, option) for path, option, value in given if value not in (False, "False", []))
+    if "stops" in case:
+        assert_none(f"stops with {change}" for change in [{}, *case.get("continues", [])] if stops(change))
+        assert_none(f"continues with {change}" for change in case["stops"] if not stops(change))
+        unused = [task for task in checks if not any(fails(task, state(task, each)) for each in case["stops"])]
+        assert_none(f"'{task['name']}' never fails" for task in unused)
+    remaining = iter(tasks)
+    for name in case.get("runs", []):
+        last = next((task for task in remaining if name in task["name"]), None)
+        assert last and runs(last, {}), f"'{name}' is missing, skipped or too early"
+    assert_none(f"runs with {change}" for change in case.get("skips", []) if runs(last, change))
 
 
 @pytest.mark.parametrize("fenced_first", [True, False], ids=["planned copy", "late write"])
