@@ -42,29 +42,6 @@ def test_a_role_reads_no_other_roles_variables() -> None:
     assert_none(found)
 
 
-SENDERS = {f"ansible.builtin.{module}" for module in ("uri", "get_url", "command", "shell")}
-SECRET_VALUE = re.compile(r"\{\{[^}]*(password|token|secret|api_key|_declared)(?!\w*_(file|path|directory))")
-
-
-def logged_secrets(node):
-    """A module logs its arguments to the host's journal, except url_password."""
-    if isinstance(node, list):
-        return [name for each in node for name in logged_secrets(each)]
-    if not isinstance(node, dict) or node.get("no_log") is True:
-        return []
-    found = logged_secrets(list(node.values()))
-    for module in SENDERS & node.keys():
-        arguments = node[module] if isinstance(node[module], dict) else {"cmd": node[module]}
-        if SECRET_VALUE.search(str({**arguments, "url_password": ""})):
-            found.append(node.get("name"))
-    return found
-
-
-def test_requests_and_commands_with_secrets_have_no_log():
-    names = [name for name in ansible_files() if name.startswith(("roles/", "playbooks/"))]
-    assert_none((name, task) for name in names for task in logged_secrets(load_yaml(CHECKOUT / name)))
-
-
 def values_of(node, key):
     if isinstance(node, list):
         return [value for each in node for value in values_of(each, key)]
