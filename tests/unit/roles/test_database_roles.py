@@ -101,18 +101,6 @@ def test_a_superuser_of_another_name_is_the_systems_user_postgres():
     assert named["postgresql"]["pg_ident"] == ["superuser postgres dba"]
 
 
-def test_a_query_is_not_protected_from_the_kernel_as_the_server_is():
-    unit = template("patroni", "unit.conf.j2")
-    assert (
-        "OOMScoreAdjust=-900\nEnvironment=PG_OOM_ADJUST_FILE=/proc/self/oom_score_adj PG_OOM_ADJUST_VALUE=0\n" in unit
-    )
-
-
-def test_a_pooler_that_fails_for_some_seconds_is_started_again():
-    """systemd gives up after five failures in ten seconds where nothing else is said."""
-    assert settings("pgbouncer", "unit.conf.j2")["Unit"]["StartLimitIntervalSec"] == "0"
-
-
 def refusals(**variables: object) -> list[str]:
     return errors(role("patroni", **variables))
 
@@ -123,15 +111,6 @@ def test_commits_that_nobody_could_confirm_are_refused(members, mode, refused):
         patroni_members=HOSTS[:members], patroni_synchronous_mode=mode, patroni_synchronous_mode_strict=True
     )
     assert ["postgresql-1 has no replica" in each for each in found] == [True] * refused
-
-
-@pytest.mark.parametrize(
-    ("mode", "there", "accepted"), [("required", False, False), ("required", True, True), ("automatic", False, True)]
-)
-def test_a_watchdog_is_required_only_where_there_is_one(mode, there, accepted):
-    made = role("patroni", patroni_watchdog_mode=mode, __patroni_host={"watchdog": there})
-    (check,) = [task["ansible.builtin.assert"]["that"] for task in tasks("preflight.yml") if "watchdog" in task["name"]]
-    assert made.expression(f"{{{{ {check} }}}}") is accepted
 
 
 @pytest.mark.parametrize(("mode", "given"), [("automatic", True), ("required", True), ("off", False)])

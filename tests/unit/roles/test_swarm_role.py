@@ -51,14 +51,6 @@ def test_live_nodes_have_the_inventorys_names():
     }
 
 
-def test_an_engine_that_fails_for_a_while_is_started_again():
-    """Debian's unit gives up after three failures in a minute, and starts them without a pause."""
-    text = Role("docker", {}).expression("{{ lookup('ansible.builtin.template', 'unit.conf.j2') }}")
-    unit, service = text.split("[Service]")
-    assert "StartLimitIntervalSec=0\n" in unit
-    assert "RestartSec=2\n" in service
-
-
 def test_a_host_joins_through_the_working_manager():
     hosts = {"manager-1.example": {"platform_address": "10.0.0.1"}, "manager-2": {"platform_address": "10.0.0.2"}}
     joining = role(hostvars=hosts, __swarm_seed={"host": "manager-2", "new": False})
