@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import signal
+from unittest.mock import AsyncMock, Mock
 
 import pytest
 from redis.exceptions import ConnectionError as RedisConnectionError
@@ -108,6 +109,24 @@ def test_without_redis_only_consumers_with_limits_are_rejected(limits):
         return refused.value.status
 
     assert asyncio.run(run()) == 503
+
+
+@pytest.mark.parametrize(
+    ("limits", "responses", "status"),
+    [
+        ({"models": []}, [], 403),
+        ({}, [{"consumer billing"}], 403),
+        ({}, [{"model m"}], 403),
+        ({"max_concurrent_requests": 1}, [set(), 0], 429),
+        ({"token_budget": 100}, [set(), 0], 429),
+    ],
+)
+def test_a_forbidden_model_a_stop_switch_or_an_exhausted_limit_rejects_a_request(limits, responses, status):
+    redis = Mock(run=AsyncMock(side_effect=responses), in_background=lambda withdrawal: withdrawal.close())
+    gate = Admission(redis, Consumers([ConsumerLimits(name="billing", **limits)], [MODEL]), 0)
+    with pytest.raises(Problem) as refused:
+        asyncio.run(gate.admit("billing", TASK))
+    assert refused.value.status == status
 
 
 @pytest.mark.parametrize(
