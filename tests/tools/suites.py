@@ -28,7 +28,7 @@ PLATFORM = (*HOSTS, *RUNTIME)
 
 TOPOLOGY = {"SIZE": "full", "LAB_MORE_HOSTS": "tests/e2e/topology_hosts.yml"}
 CLUSTERS = "--inventory=inventories/lab"
-BUCKET = {"SIZE": "small", "LAB_BUCKET": "1"}
+BUCKET = {**stages.SMALL, "LAB_BUCKET": "1"}
 CHECK_NEW_HOSTS = Step("check mode on new hosts", [*TOOL, "fresh"], needs=[NEW_HOSTS.name])
 
 LOOPBACK = [stages.BINARIES, stages.RUNTIME_VENV]
