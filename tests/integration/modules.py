@@ -35,7 +35,7 @@ def run_module(name: str, arguments: dict, check: bool = False, through: Sequenc
 
 
 def run_ansible(program: str, *arguments: str, **environment: str) -> subprocess.CompletedProcess:
-    """Ansible with the checkout's settings; it leaves no facts and no failure bundle behind."""
+    """Runs an Ansible program with the checkout's settings, without caching facts or writing a failure bundle."""
     settings = {
         **os.environ,
         "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
@@ -45,9 +45,11 @@ def run_ansible(program: str, *arguments: str, **environment: str) -> subprocess
         "PLATFORM_FAILURE_BUNDLE": "0",
         **environment,
     }
-    if program == "ansible-playbook":
+    # WarmAnsible uses the internals of the pinned version, so another version runs unchanged.
+    other = os.environ.get("SUTAZAI_TEST_ANSIBLE")
+    if program == "ansible-playbook" and not other:
         return WarmAnsible.of(settings).run(arguments, settings)
-    command = [str(Path(sys.executable).with_name(program)), *arguments]
+    command = [str(Path(other or Path(sys.executable).parent, program)), *arguments]
     return subprocess.run(command, cwd=ROOT, env=settings, capture_output=True, text=True, timeout=900, check=False)
 
 
