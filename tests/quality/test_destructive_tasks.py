@@ -76,6 +76,22 @@ def test_only_the_volumes_of_an_absent_application_with_delete_data_are_deleted(
     assert Role("applications", {"__applications_plan": plan}).expression(names) == ["deleted"]
 
 
+def test_only_a_scale_in_removes_cluster_members() -> None:
+    assert_none(
+        name
+        for name in ansible_files()
+        for mapping in mappings(load_yaml(CHECKOUT / name))
+        if "remove" in mapping and "scale_in" not in name and by_default(name, mapping["remove"])
+    )
+
+
+def test_only_the_migrations_last_phase_retires_a_store() -> None:
+    steps = load_yaml(CHECKOUT / "playbooks/parts/migrate/vars/plan.yml")["__migration_steps"]
+    assert [step["phase"] for step in steps] == sorted(step["phase"] for step in steps)
+    assert_none(step for step in steps if step["id"].endswith((".retire", ".end")) != (step["phase"] == 4))
+    assert_none(step for step in steps if step["id"].endswith(".switch") and step["phase"] < 2)
+
+
 def test_a_rescue_fails_again_unless_a_later_task_reports_the_failure() -> None:
     reported = re.compile(r"tasks/(force|inventory_of|watch/host|export|heal)\.yml|status|smoke_test")
     files = [load_yaml(CHECKOUT / name) for name in ansible_files() if not reported.search(name)]

@@ -139,3 +139,8 @@ def test_no_task_prints_a_diff_without_the_option() -> None:
         for role, task in entries("tasks")
         if task.get("diff") and "ansible_diff_mode" not in str(task["diff"])
     )
+
+
+def test_a_password_option_gets_a_secret_variable() -> None:
+    other_variable = re.compile(r'password"?: "{{ (?!item |\S*(?:password|key|token|secret))[\w.]+ }}"')
+    assert_none(lines_matching(other_variable, ansible_files()))

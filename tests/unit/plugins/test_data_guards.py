@@ -8,9 +8,17 @@ from dataclasses import replace
 from unittest.mock import MagicMock, Mock
 
 import pytest
-from ansible_collections.sutazai.platform.plugins.module_utils.migration import rabbitmq_move, vector_move
+from ansible_collections.sutazai.platform.plugins.module_utils.applications import confidential, settings
+from ansible_collections.sutazai.platform.plugins.module_utils.migration import (
+    postgresql_checks,
+    rabbitmq_move,
+    vector_move,
+)
+from ansible_collections.sutazai.platform.plugins.module_utils.migration.inventory import Entry
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.stopped import Stopped
 from ansible_collections.sutazai.platform.plugins.module_utils.qdrant import cluster, decisions, joining
+from ansible_collections.sutazai.platform.plugins.module_utils.redis.memory import lower_limit_problem, restore_problem
+from ansible_collections.sutazai.platform.plugins.modules import bundle_packages
 
 from tests.quality.project import CHECKOUT
 
@@ -100,3 +108,44 @@ def test_the_bucket_and_the_live_repository_are_not_replaced_by_foreign_or_parti
     (tmp_path / "archive").mkdir()
     with pytest.raises(controller.Problem, match="no complete download"):
         program("sutazai_offsite.stores").PostgreSQL.activate(Mock(staged=tmp_path))
+
+
+@pytest.mark.parametrize(("kind", "data_only"), [("table", True), ("table", False), ("view", False)])
+def test_an_object_that_postgresql_does_not_replicate_blocks_the_switch(monkeypatch, kind, data_only):
+    way, entries = Mock(old_and_new=()), [Entry("view", "a", "blocking", "no data")]
+    monkeypatch.setattr(postgresql_checks, "take", lambda *_arguments: entries)
+    assert postgresql_checks.refuse_uncarried(way, {}, data_only=True) == ["Warning about the view a: no data"]
+    entries.append(Entry(kind, "b", "blocking", "not replicated"))
+    with pytest.raises(Stopped, match="not replicated"):
+        postgresql_checks.refuse_uncarried(way, {}, data_only)
+
+
+def test_redis_gets_no_limit_and_no_backup_that_would_evict_keys():
+    info = {"loading": "0", "used_memory": "110", "mem_not_counted_for_evict": "10"}
+    for current in ("0", "200"):
+        assert lower_limit_problem(99, info | {"maxmemory": current}, "")
+        assert not lower_limit_problem(100, info | {"maxmemory": current}, "")
+        for unknown in ({}, info | {"loading": "1"}):
+            assert lower_limit_problem(100, unknown, f"maxmemory {current}")
+    backup = {"slots": "0-1", "total_slots": 2, "memory_bytes": 200}
+    assert restore_problem([backup], {0: "a", 1: "a"}, {"a": 199})
+    assert not restore_problem([backup], {0: "a", 1: "b"}, {"a": 100, "b": 0})
+
+
+@pytest.mark.parametrize("value", ["false", "no", 1, [False]])
+def test_only_a_boolean_consents_to_deleting_an_applications_data(value):
+    report = Mock()
+    settings.validate({"name": "shop", "state": "absent", "delete_data": value}, report)
+    assert "delete_data" in report.problem.call_args.args[0]
+
+
+def test_the_secret_files_of_all_services_are_hidden():
+    services = [{"build": None, "swarm": {"environment": {}, "secrets": [{"content": each}]}} for each in "ab"]
+    assert confidential.in_plan([{"settings": {}, "stores": {}, "services": services}]) == {"a", "b"}
+
+
+def test_a_damaged_package_archive_is_not_unpacked(monkeypatch, tmp_path):
+    monkeypatch.setattr(bundle_packages, "REPOSITORY", str(tmp_path / "repository"))
+    (tmp_path / "archive").write_text("damaged")
+    with pytest.raises(bundle_packages.lib.ArtifactError, match="its SHA-256 is"):
+        bundle_packages.unpack(str(tmp_path / "archive"), "0" * 64)

@@ -337,6 +337,7 @@
   safe: {migration_force_confirm: "true", __migration_failures: {}}
   runs: [Open the old side]
   skips: [{__migration_failures: {postgresql: down}}]
+- {file: roles/registrar/tasks/retire.yml, safe: {__registrar_left: {status: -1}}, runs: [Stop and disable, ACL token, token file]}
 - file: roles/redis_copier/tasks/configure.yml
   safe: {problems: [], __redis_copier_check: {rc: 0, stdout: "{{ {'problems': problems} | to_json }}"}}
   stops: [{problems: [too little memory]}, {__redis_copier_check: {rc: 1}}]

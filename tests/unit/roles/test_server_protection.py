@@ -42,6 +42,7 @@ alertmanager    __alertmanager_server  client_auth_type: RequireAndVerifyClientC
 exporter        __exporter_tls         client_auth_type: RequireAndVerifyClientCert
 grafana         __grafana_own_settings  protocol: https; cookie_secure: true; allow_sign_up: false
 victoriametrics victoriametrics.service.j2  -tls -; -httpAuth.username=operator; -httpAuth.password=file:; -deleteAuthKey=file:
+redis_copier    settings.env.j2        ALLOW_UNFENCED=false
 flower          settings.env.j2        RABBITMQ_TLS=true
 celery          settings.env.j2        RABBITMQ_TLS=true; REDIS_TLS=true
 rabbitmq        rabbitmq.conf.j2       ssl_options.verify = verify_peer; loopback_users.guest = true; prometheus.tcp.listener = none
@@ -125,8 +126,10 @@ def test_a_consul_token_cannot_take_over_a_stores_name_or_patronis_lock(name: st
 
 
 def test_rabbitmq_needs_tls_from_clients_and_a_certificate_from_nodes() -> None:
-    files = {path.rpartition("/")[2]: file.get("content") for path, file in rabbitmq.files().items()}
+    written = rabbitmq.files(rabbitmq_distribution_tls=True)
+    files = {path.rpartition("/")[2]: file.get("content") for path, file in written.items()}
     assert re.findall(r"(?m)^listeners\.tcp\S* = (.*)", files["rabbitmq.conf"]) == ["none"]
+    assert files["rabbitmq-env.conf"].count("-proto_dist inet_tls") == 2
     server, client = files["inter_node_tls.config"].split("{client,")
     assert "verify_peer" in server and "verify_peer" in client and "{fail_if_no_peer_cert, true}" in server
 
