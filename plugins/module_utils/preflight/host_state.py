@@ -21,6 +21,8 @@ from ansible_collections.sutazai.platform.plugins.module_utils.common.host impor
 from ansible_collections.sutazai.platform.plugins.module_utils.postgresql.patroni_host import data_directory
 
 LISTEN = "0A"
+#: This proxy uses the stores' port numbers, but only on the addresses of the applications' networks.
+APPLICATION_PROXY = "/sutazai-guard-applications.service"
 DPKG_PACKAGES = ("rabbitmq-server", "redis-server", "patroni", "pgbouncer", "postgresql-common")
 
 
@@ -91,7 +93,7 @@ def addresses(root: str = "/") -> list[str]:
 
 
 def listeners(ports: list[int], root: str = "/") -> dict[str, str]:
-    """Which of the ports something listens on, and what: port -> command line, `unknown` where it can't be seen."""
+    """The command line of the process that listens on each used port, or `unknown` if it is not visible."""
     inodes: dict[str, int] = {}
     for file in ("tcp", "tcp6"):
         for line in text(os.path.join(root, "proc/net", file)).splitlines()[1:]:
@@ -101,9 +103,10 @@ def listeners(ports: list[int], root: str = "/") -> dict[str, str]:
             port = int(words[1].rsplit(":", 1)[1], 16)
             if port in ports:
                 inodes[words[9]] = port
-    found = {str(port): "unknown" for port in inodes.values()}
     if not inodes:
-        return found
+        return {}
+    found: dict[str, str] = {}
+    ignored = set()
     for descriptor in glob.iglob(os.path.join(root, "proc/[0-9]*/fd/*")):
         try:
             target = os.readlink(descriptor)
@@ -111,13 +114,16 @@ def listeners(ports: list[int], root: str = "/") -> dict[str, str]:
             continue
         if target.startswith("socket:[") and target[8:-1] in inodes:
             process = descriptor.rsplit("/", 2)[0]
+            if APPLICATION_PROXY in text(os.path.join(process, "cgroup")):
+                ignored.add(target[8:-1])
+                continue
             command = text(os.path.join(process, "comm")).strip()
             line = " ".join(text(os.path.join(process, "cmdline")).split("\0")[:3]).strip()
             port = str(inodes[target[8:-1]])
             # A socket that systemd opened is shared with the daemon that it was made for: name the daemon.
-            if found[port] in ("unknown", "") or found[port].startswith("systemd "):
+            if not found.get(port) or found[port].startswith("systemd "):
                 found[port] = f"{command} {line}".strip()[:200]
-    return found
+    return {str(port): found.get(str(port)) or "unknown" for inode, port in inodes.items() if inode not in ignored}
 
 
 def packages(root: str = "/") -> dict[str, str]:

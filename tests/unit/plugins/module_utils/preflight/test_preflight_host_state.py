@@ -64,6 +64,17 @@ def test_a_listener_is_named():
     assert "py" in found[str(port)]
 
 
+def test_the_applications_proxy_does_not_hold_a_stores_port(tmp_path):
+    sockets = {1: ("guard-applications", 6379), 2: ("redis", 6379), 3: ("guard-applications", 5672)}
+    table = [f"0: 0:{port:X} 0:0 0A 0 0 0 0 0 {number}" for number, (_unit, port) in sockets.items()]
+    root = lay(tmp_path, {"proc/net/tcp": "\n".join(["header", *table])})
+    for number, (unit, _port) in sockets.items():
+        lay(tmp_path, {f"proc/{number}/cgroup": f"0::/sutazai-{unit}.service", f"proc/{number}/comm": unit})
+        (tmp_path / f"proc/{number}/fd").mkdir()
+        (tmp_path / f"proc/{number}/fd/3").symlink_to(f"socket:[{number}]")
+    assert host_state.listeners([6379, 5672], root) == {"6379": "redis"}
+
+
 def test_packages(tmp_path):
     status = (
         "Package: rabbitmq-server\nStatus: install ok installed\nVersion: 4.0.5-8\n\n"
