@@ -32,6 +32,7 @@ PATIENCE_SECONDS = 5.0  # for a repository when another has the segment
 HURRY_SECONDS = 1.0  # the same when this many segments wait
 HURRY_SEGMENTS = 64
 LIMIT_SECONDS = 60.0  # when none has it
+SHUTDOWN_SECONDS = 10.0  # the same during a shutdown, if the last push failed too
 AWAY_SECONDS = 60.0  # for how long one that failed isn't asked
 ROUND_SECONDS = (
     10.0  # between attempts to bring what was missed; a backup waits a minute for the log that belongs to it
@@ -175,14 +176,18 @@ class Archive:
         self.arrival = os.path.join(spool, "segment")
 
     def push(self, path: str) -> int:
-        """0 when a repository has it. PostgreSQL calls one at a time."""
+        """Returns 0 if a repository has the segment. PostgreSQL runs one push at a time.
+
+        A shutdown waits for up to six failed pushes, so they get a short timeout while all repositories are down.
+        """
         if len(self.hosts) < 2:
             return subprocess.call([PROGRAM, f"--stanza={self.stanza}", "archive-push", path])  # as it is with one
+        limit = SHUTDOWN_SECONDS if recent(self.away) and stopping(path) else LIMIT_SECONDS
         numbers = [number for number in self.hosts if not recent(f"{self.away}-{self.hosts[number]}")] or list(
             self.hosts
         )
         pushes = {number: Push(self.options, self.stanza, number, path) for number in numbers}
-        wait(pushes, HURRY_SECONDS if waiting(path) >= HURRY_SEGMENTS else PATIENCE_SECONDS, LIMIT_SECONDS)
+        wait(pushes, HURRY_SECONDS if waiting(path) >= HURRY_SEGMENTS else PATIENCE_SECONDS, limit)
         reached = [number for number in numbers if pushes[number].code == 0]
         for number in numbers:
             if number not in reached:
@@ -190,7 +195,9 @@ class Archive:
                 if reached:
                     touch(f"{self.away}-{self.hosts[number]}")
         if not reached:
+            touch(self.away)
             return 1
+        forget(self.away)
         for number in self.hosts:
             if number not in reached:
                 os.makedirs(self.missed, exist_ok=True)
@@ -320,6 +327,15 @@ def waiting(path: str) -> int:
             return sum(entry.name.endswith(".ready") for entry in entries)
     except FileNotFoundError:
         return 0
+
+
+def stopping(path: str) -> bool:
+    """Whether the server that owns the WAL segment is shutting down."""
+    try:
+        with open(os.path.join(os.path.dirname(os.path.dirname(path)), "postmaster.pid"), "rb") as file:
+            return b"\nstopping" in file.read()
+    except OSError:
+        return False
 
 
 def recent(path: str) -> bool:

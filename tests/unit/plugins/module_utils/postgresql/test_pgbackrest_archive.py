@@ -99,6 +99,17 @@ def test_postgresql_keeps_what_no_repository_has(there, tmp_path):
     assert missed(tmp_path) == ["A@one"]
 
 
+def test_a_shutdown_gives_up_early_only_after_a_failed_push(there, tmp_path, monkeypatch):
+    def push(state, behaviour="sleep 0.3"):
+        (tmp_path / "postmaster.pid").write_text(f"7\n/data\n{state}\n")
+        (tmp_path / "pgbackrest").write_text(f"#!/bin/sh\nexec {behaviour}")
+        return there.push(f"{tmp_path}/pg_wal/A")
+
+    monkeypatch.setattr(archive, "SHUTDOWN_SECONDS", 0.05)
+    assert [push("stopping"), push("ready", "false"), push("ready"), push("stopping")] == [0, 1, 0, 0]
+    assert [push("ready", "false"), push("stopping", "sleep 5")] == [1, 1]
+
+
 def test_a_repository_that_takes_anothers_segment_is_asked_again(there, tmp_path):
     (tmp_path / "two").write_text(
         f'[ -e {tmp_path}/free ] && exit 0; touch {tmp_path}/free; echo "repo1: [LockAcquireError]"; exit 103'
