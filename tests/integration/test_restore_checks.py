@@ -30,6 +30,12 @@ about = {"slots": "0-99" if host == "a" else "100-16383", "key_count": 1, "role"
 backup = {"host": host, "name": "backup", "path": path, "time": "20261124T220000Z", "size_bytes": 1, "about": about}
 module.exit_json(backups=[backup], healthy=True)
 """
+PATRONI_INFO = """
+from ansible.module_utils.basic import AnsibleModule, _load_params
+module = AnsibleModule({name: {"type": "raw"} for name in _load_params() if name[0] != "_"})
+host = module.params["ca_file"]
+module.exit_json(data_present=host == "data", leader="other" if host == "leader" else "", system_identifier="1")
+"""
 MODULES = {
     **dict.fromkeys(("backup_files_info", "rabbitmq_cluster_info", "files"), INFO),
     **dict.fromkeys(("redis_restore", "clustered_service", "rabbitmq_definitions", "rabbitmq_objects"), CHANGE),
@@ -59,6 +65,32 @@ def test_a_store_changes_only_after_its_checks(tmp_path, monkeypatch, role):
     done = platform.run(__restore_only=role)
     assert "change" in platform.noted()
     assert done.returncode == 0 or "Reached verify" in done.stdout, done.stdout
+
+
+def test_postgresql_needs_consent_if_it_has_data_or_a_leader(tmp_path):
+    modules = dict.fromkeys(("patroni_cluster_info", "patroni_host_info"), PATRONI_INFO)
+    hosts = {"postgresql": ["empty", "data", "leader"]}
+    platform = Platform(
+        tmp_path,
+        "check",
+        hosts,
+        modules,
+        ["roles/patroni/tasks", "roles/patroni/vars", "roles/patroni/defaults"],
+        platform_address="127.0.0.1",
+        platform_name="test",
+    )
+    # The next task queries Consul. This URL makes it fail without a connection.
+    variables = {"patroni_tls_ca_file": "{{ inventory_hostname }}", "patroni_consul_url": "none"}
+    check = {
+        "block": [{"include_role": {"name": "sutazai.platform.patroni", "tasks_from": "restore_check"}}],
+        "rescue": [platform.note("{{ inventory_hostname }} {{ 'To confirm' in ansible_failed_result.msg }}")],
+    }
+    facts = {"set_fact": {"distribution_major_version": "12", "cacheable": True}}
+    platform.write(
+        "playbooks/check.yml", [{"hosts": "all", "any_errors_fatal": False, "vars": variables, "tasks": [facts, check]}]
+    )
+    done = platform.run()
+    assert sorted(platform.noted()) == ["data True", "empty False", "leader True"], done.stdout + done.stderr
 
 
 def test_neo4j_needs_consent_and_both_databases(tmp_path):
