@@ -23,7 +23,8 @@ Groups = Mapping[str, Sequence[str]]
 INDEPENDENT = ("redis", "application_redis", "rabbitmq")
 #: Data of which every host of the group has a copy.
 COPIED = {
-    "backup": "PostgreSQL's backups and WAL archive on the platform's hosts.",
+    "backup": "PostgreSQL's backups and WAL archive on the platform's hosts. If a bucket has copies, the run stops near "
+    "its end, until you let the new hosts take them over.",
     "registry": "The registry's images. The agents' image is built again; push your own images again.",
     "monitoring": "Prometheus' metrics and Alertmanager's silences.",
     "victoriametrics": "The metrics in VictoriaMetrics.",
@@ -57,7 +58,8 @@ def _check_hosts(found: Mapping[str, Facts], lost: Sequence[str]) -> None:
             problems.append(f"{name} has no installation of the platform. Add it to recover_lost_hosts.")
         elif name in lost and facts.get("installed") and not _is_resumed(facts, lost):
             problems.append(
-                f"{name} still has the platform's files. Remove it from recover_lost_hosts, or reinstall Debian."
+                f"{name} still has the platform's files. If it is a survivor, remove it from recover_lost_hosts. "
+                "Reinstall Debian only if you no longer need any of its data."
             )
     if problems:
         raise RecoveryError("\n".join(problems))
@@ -77,6 +79,9 @@ def _other_losses(groups: Groups, lost: Sequence[str]) -> list[str]:
     for group, text in UNSHARED.items():
         if hosts := [name for name in groups.get(group, ()) if name in lost]:
             losses.append(text.format(", ".join(hosts)))
+    graph = set(groups.get("neo4j", ()))
+    if graph & set(lost) and graph - set(lost):
+        losses.append("Neo4j's writes that its survivors had not received, normally those of the last 5 seconds.")
     return losses
 
 

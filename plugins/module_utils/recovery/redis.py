@@ -8,8 +8,14 @@ from collections.abc import Iterable
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.sutazai.platform.plugins.module_utils.recovery.model import Cluster, Facts, Plan, Step
-from ansible_collections.sutazai.platform.plugins.module_utils.redis.nodes import Connections
+from ansible_collections.sutazai.platform.plugins.module_utils.recovery.model import (
+    Cluster,
+    Facts,
+    Plan,
+    RecoveryError,
+    Step,
+)
+from ansible_collections.sutazai.platform.plugins.module_utils.redis.nodes import REDIS_IMPORT_ERROR, Connections
 from ansible_collections.sutazai.platform.plugins.module_utils.redis.state import (
     Member,
     parse_info,
@@ -35,6 +41,8 @@ def inspect(module: AnsibleModule) -> dict[str, Any]:
 
 
 def inspect_server(given: Facts) -> dict[str, Any]:
+    if REDIS_IMPORT_ERROR:
+        raise RecoveryError("The package python3-redis is missing. Install it.")
     address, master_name = given["address"], given["redis_master_name"]
     port, sentinel_port = str(given["redis_port"]), str(given["redis_sentinel_port"])
     info = parse_info(call(given, address, port, "INFO"))

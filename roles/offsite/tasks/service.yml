@@ -12,8 +12,8 @@
     that: __held | length == 0
     fail_msg: >-
       {{ inventory_hostname }} uploads no backups of {{ __held | join(', ') }}, because the bucket has the backups of an earlier host with this name.
-      To restore those backups, run the playbook restore_from_bucket. To keep the current data and let the old backups expire, run the
-      playbook offsite with -e offsite_take_over={{ __held | join(',') }}.
+      If the current data is intact, run the playbook offsite with -e offsite_take_over={{ __held | join(',') }}, which lets the old backups expire.
+      To replace the current data with those backups instead, run the playbook restore_from_bucket.
     quiet: true
   vars:
     __held: "{{ __offsite_claim.stdout | from_json | dict2items | selectattr('value.claim', 'equalto', 'held') | map(attribute='key') | list }}"

@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+from unittest.mock import Mock
+
 import pytest
 from ansible_collections.sutazai.platform.plugins.filter.recovery_plan import recovery_plan
+from ansible_collections.sutazai.platform.plugins.module_utils.recovery import redis
+from ansible_collections.sutazai.platform.plugins.modules import recovery_info
 
 BLANK = {"installed": False, "recovering": []}
 STANDBY = {"scope": "pg", "primary": False, "timeline": 1, "position": 10, "replayed_at": "12:00", "quorum": 0}
@@ -132,11 +136,21 @@ def test_the_most_advanced_postgresql_member_is_promoted_unless_one_leads():
 
 def test_the_code_changes_with_the_announced_losses():
     plain, with_backups = plan("postgresql"), plan("postgresql", groups={"backup": ["a", "b"], "registry": ["a", "c"]})
-    assert with_backups["report"][2:4] == [
-        "Other data:",
-        "  Lost: PostgreSQL's backups and WAL archive on the platform's hosts.",
-    ]
+    assert with_backups["report"][2] == "Other data:"
+    assert "Lost: PostgreSQL's backups" in with_backups["report"][3] and "the run stops" in with_backups["report"][3]
     assert plain["code"] != with_backups["code"]
+
+
+@pytest.mark.parametrize(("hosts", "loss"), [("ab", "Neo4j's databases"), ("ac", "Neo4j's writes"), ("c", None)])
+def test_the_plan_names_what_neo4j_loses(hosts, loss):
+    named = [line for line in plan("postgresql", groups={"neo4j": list(hosts)})["report"] if "Neo4j" in line]
+    assert [loss in line for line in named] == ([True] if loss else [])
+
+
+def test_a_blank_host_that_is_not_listed_as_lost_can_be_inspected(monkeypatch):
+    """The plan can then tell the operator to list it."""
+    monkeypatch.setattr(redis, "REDIS_IMPORT_ERROR", "No module named 'redis'")
+    assert "python3-redis" in recovery_info.inspect(Mock(), "redis")["error"]
 
 
 def test_each_application_continues_from_its_own_best_redis():
