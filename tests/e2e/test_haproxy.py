@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 
 pytestmark = [pytest.mark.hosts("load_balancers"), pytest.mark.unit("haproxy")]
@@ -63,4 +65,4 @@ def test_who_asks_too_often_is_told_so_in_json(node):
         f"for i in $(seq {limit + 30}); do curl -sk -o /tmp/answer -w '%{{http_code}}\\n' https://{node.address}/; done; cat /tmp/answer"
     )
     assert answers.count("429") >= 20
-    assert '"status":429' in answers.splitlines()[-1]
+    assert json.loads(answers.splitlines()[-1])["status"] == 429
