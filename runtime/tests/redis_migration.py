@@ -41,7 +41,6 @@ class Migration:
         }
         self._stop = threading.Event()
         self._thread: threading.Thread | None = None
-        wait_for(self.old.client().ping, "the old server does not start")
         self.new(user="admin").flushall()
         self.reload_users()
 

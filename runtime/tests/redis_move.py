@@ -35,6 +35,16 @@ class Old:
         self._start("old", {"port": self.port, "repl-diskless-sync-delay": 0, "repl-backlog-size": 16384})
         replica = {"port": 0, "unixsocket": self.socket, "replicaof": f"127.0.0.1 {self.port}"}
         self._start("replica", {**replica, "notify-keyspace-events": "AE", "replica-serve-stale-data": "no"})
+        self._wait_for_replica()
+
+    def _wait_for_replica(self) -> None:
+        """Until its first synchronization with this server process ends, the replica rejects reads with MASTERDOWN."""
+
+        def is_current() -> bool:
+            master, replica = self.client().info("replication"), self.replica().info("replication")
+            return (replica["master_link_status"], replica["master_replid"]) == ("up", master["master_replid"])
+
+        wait_for(is_current, "the old server's replica does not synchronize")
 
     def _start(self, name: str, settings: dict[str, object]) -> None:
         home = self.directory / name
@@ -49,7 +59,7 @@ class Old:
         self.processes["old"].kill()
         self.processes["old"].wait()
         self.processes["old"] = subprocess.Popen([self.binary, self.directory / "old/redis.conf"])
-        wait_for(self.client().ping, "the old server does not start")
+        self._wait_for_replica()
 
     def end(self) -> None:
         for process in self.processes.values():
