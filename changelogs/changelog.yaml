@@ -26,6 +26,7 @@ releases:
       security_fixes:
         - With Fabio 1.7.3, a double-encoded path could reach a service that the gateway had not authorized.
         - docker - the role installs ``apparmor`` where the kernel enables it. Without the package, containers ran unconfined.
+        - The migration's PostgreSQL subscriptions verify the other server.
       bugfixes:
         - Redis keeps the writes of transactions and scripts when it loads its AOF. Before, a restart of all its hosts lost the recent ones.
         - A Consul snapshot is retried after any error except a rejected token, so an election no longer fails the backup.

@@ -71,7 +71,10 @@ options:
         type: str
         required: true
       ca_file:
-        description: CA certificate file used to verify the server's certificate and host name. If omitted, the certificate is not verified.
+        description:
+          - CA certificate file used to verify the server's certificate and host name. If omitted, the certificate is not verified.
+          - Replication also reads O(old.ca_file), so PostgreSQL needs that file on every new host.
+          - With O(new.ca_file), the new server must accept the old server with TLS and C(scram-sha-256).
         type: path
       socket_directory:
         description: >-

@@ -104,8 +104,17 @@ class Side:
         return session
 
     def reached_by_other(self, user: str, password: str) -> str:
-        """For the other server, which doesn't have our files and so can't check a certificate."""
+        """The connection string of the other server's subscription.
+
+        The new hosts have the old server's CA. The old server lacks the platform's CA, so the new server proves its identity
+        with SCRAM's channel binding instead. That is safe because the password of reverse replication is random.
+        """
         login = self.login
+        tls = (
+            {"sslmode": "verify-full", "sslrootcert": login["ca_file"]}
+            if self.name == "old"
+            else {"sslmode": "require", "channel_binding": "require"}
+        )
         # The old server is read-only for this user while a rollback creates the subscription.
         leader = "primary" if self.name == "old" else "read-write"
         return conninfo(
@@ -114,7 +123,7 @@ class Side:
             user=user,
             password=password,
             dbname=login["database"],
-            sslmode="require" if login["ca_file"] else "",
+            **(tls if login["ca_file"] else {}),
             target_session_attrs=leader if "," in login["host"] else "",
             connect_timeout=10,
         )

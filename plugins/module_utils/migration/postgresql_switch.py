@@ -283,13 +283,14 @@ class Switch:
                 target.run("RESET statement_timeout")
 
     def reach(self, target: Session) -> str:
-        """The old server gets a login of its own on the new side, which can do nothing but follow."""
+        """The connection string for replication after the switch. The old server gets its own role on the new server."""
         side = self.then.publisher
         if side.name == "old":
             return side.reached_by_other(side.login["user"], side.login["password"])
         password = secrets.token_urlsafe(24)
         role, database = self.then.role, quote(side.login["database"])
         known = target.rows("SELECT 1 FROM pg_roles WHERE rolname = %s", (role,))
+        target.run("SET password_encryption = 'scram-sha-256'")
         target.run(f"{'ALTER' if known else 'CREATE'} ROLE {role} LOGIN REPLICATION PASSWORD {literal(password)}")
         # It looks for the leader as the member that takes writes, and finds it also while the new side is closed.
         target.run(f"ALTER ROLE {role} IN DATABASE {database} SET default_transaction_read_only = off")
