@@ -401,6 +401,8 @@ class CallbackModule(CallbackBase):
     # --- saying ---------------------------------------------------------------------------------------------------
 
     def _telling(self, failures, answers):
+        if all(lib.is_refusal(_message(failure["result"])) for failure in failures):
+            return []
         sources = [
             (f"{host} {name}", body) for host, text in answers.items() for name, body in lib.log_sections(text).items()
         ]
@@ -446,8 +448,8 @@ class CallbackModule(CallbackBase):
         for (task, how, message), hosts in list(told.items())[:3]:
             hosts = list(dict.fromkeys(hosts))
             shown = ", ".join(hosts[:4]) + (f" and {len(hosts) - 4} more" if len(hosts) > 4 else "")
-            first = message.strip().splitlines()[0] if message.strip() else "no message"
-            say(f"{shown}: {task}: {how}: {first[:300]}", C.COLOR_ERROR)
+            text = message if lib.is_refusal(message) else (message or "no message").splitlines()[0][:300]
+            say(f"{shown}: {task}: {how}: {text}", C.COLOR_ERROR)
         if len(told) > 3:
             say(f"and {len(told) - 3} more", C.COLOR_ERROR)
         if telling:
@@ -461,7 +463,8 @@ class CallbackModule(CallbackBase):
                 "For an unreachable host, check that it is running, that its address is correct, and that `ssh` "
                 "works with the same user and key."
             )
-        say(f"Fix the cause, then run the same command again (completed changes are kept): {command}")
+        if not all(lib.is_refusal(message) for _task, _how, message in told):
+            say(f"Fix the cause, then run the same command again (completed changes are kept): {command}")
 
     def _versions(self):
         versions = {

@@ -10,6 +10,11 @@ from ..common import components
 SAFE_UNIT = re.compile(r"^[A-Za-z0-9@:._*-]+$")
 
 
+def is_refusal(message: str) -> bool:
+    """Whether a check stopped the run. Its message has the cause and the remedy, which may be another command."""
+    return bool(re.search(r"Nothing was changed|(with|[Pp]ass|[Aa]dd) `?-e \w+=", message))
+
+
 def components_for(role: str | None, groups: Iterable[str] = ()) -> list[str]:
     """The roles whose logs may explain a failure in `role` on a host of `groups`."""
     known = components.table().roles()

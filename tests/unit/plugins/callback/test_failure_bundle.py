@@ -76,6 +76,16 @@ def test_a_failure_is_explained_without_its_secrets(tmp_path):
     assert SECRET not in answer.stdout.split("WHY IT FAILED")[1]
 
 
+def test_a_refusal_is_shown_whole_and_without_other_advice(tmp_path):
+    message = "Nothing was changed.\nRun the playbook again with -e recover_confirm=recover-1a2b3c4d"
+    play = {"hosts": "localhost", "gather_facts": False, "tasks": [{"ansible.builtin.fail": {"msg": message}}]}
+    summary = run(tmp_path, json.dumps([play])).stdout.split("WHY IT FAILED")[1]
+    assert message in summary and "same command" not in summary
+    logs = {"a": "### journal consul\nerror: connection refused"}
+    shown = [CallbackModule()._telling([{"host": "a", "result": {"msg": text}}], logs) for text in (message, "Timeout")]
+    assert shown == [[], [("a journal consul", "error: connection refused")]]
+
+
 def test_bundles_are_enabled_by_default() -> None:
     assert yaml.safe_load(DOCUMENTATION)["options"]["enabled"]["default"] is True
 
