@@ -117,6 +117,15 @@
   hosts: all
   become: true
   gather_facts: false
+  any_errors_fatal: true
   tasks:
     - name: Remove the recovery marker from the new machines
       ansible.builtin.file: {path: *marker, state: absent}
+
+    - name: Print the result of the recovery
+      sutazai.platform.display_text:
+        lines:
+          - "The recovery is complete. New machines: {{ __lost | join(', ') }}."
+          - Keep the old machines off. Check your data against the plan's losses, and then run sutazai.platform.backup.
+      vars: {__lost: *lost}
+      run_once: true # noqa: run-once[task] one result for all hosts
