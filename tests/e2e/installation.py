@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import argparse
 import contextlib
-import json
 import os
 import random
 import re
@@ -16,10 +15,9 @@ import subprocess
 import sys
 import time
 from collections.abc import Iterator
-from pathlib import Path
 
 from benchmarks.common.report import LOGS, ROOT, say
-from lab import converge, mirror, settings
+from lab import mirror, settings
 from tests.tools import e2e
 
 
@@ -42,25 +40,19 @@ def make(*targets: str, **environment: str) -> float:
     return time.monotonic() - began
 
 
-def site(*arguments: str) -> tuple[float, dict[str, int]]:
-    """Runs site.yml as `make lab` does, and returns its seconds and the changed tasks per host. Exits if the run fails."""
-    environment = {**os.environ, **converge.environment(settings.load(ROOT, os.environ))}
-    LOGS.mkdir(parents=True, exist_ok=True)
-    log = LOGS / f"site-{time.time():.0f}.log"
-    with log.open("w", encoding="utf-8") as output, contextlib.redirect_stdout(output):
-        played = e2e.site(*arguments, environment=environment)
-    if played.code != 0:
-        sys.exit(f"site.yml {' '.join(arguments)} failed with exit code {played.code}. See {log}.")
-    return played.seconds, played.changes
-
-
-def write(name: str, result: dict) -> None:
-    say(f"{name}: {json.dumps(result)}")
+def install(*arguments: str) -> None:
+    """Runs site.yml twice as `make lab` does. Exits if a run fails, or if the second run changes something."""
+    first = e2e.site(*arguments, environment=e2e.as_converged())
+    if first.code:
+        sys.exit("\n".join([f"site.yml failed with exit code {first.code}.", *first.failures]))
+    second = e2e.site(*arguments, environment=e2e.as_converged())
+    if problems := second.problems("the second run", "changed"):
+        sys.exit("\n".join(problems))
+    say(f"site.yml took {first.seconds:.0f} s, and then {second.seconds:.0f} s without a change")
 
 
 def killed(arguments: argparse.Namespace) -> None:
     """Kill site.yml in a random task on new hosts, then run it again and verify every cluster."""
-    rounds = []
     chosen = random.Random(arguments.seed)
     for number in range(arguments.rounds):
         make("lab-down")
@@ -90,19 +82,7 @@ def killed(arguments: argparse.Namespace) -> None:
                 os.killpg(process.pid, signal.SIGKILL)
             process.wait()
         say(f"round {number + 1}: killed in task {len(tasks)}, «{tasks[-1] if tasks else 'none'}»; running again")
-        seconds, _changed = site()
-        again, changed = site()
-        rounds.append(
-            {
-                "killed_in": tasks[-1] if tasks else "",
-                "tasks_begun": len(tasks),
-                "next_run_seconds": round(seconds),
-                "next_run": "all verify.yml passed",
-                "run_after_that_changed": sum(changed.values()),
-                "run_after_that_seconds": round(again),
-            }
-        )
-    write("killed-runs", {"seed": arguments.seed, "rounds": rounds})
+        install()
 
 
 @contextlib.contextmanager
@@ -148,19 +128,7 @@ def airgap(_arguments: argparse.Namespace) -> None:
         )
         if reached.returncode == 0:
             sys.exit("The hosts still have network access: apt-get update succeeded on client-1.")
-        first, _changed = site(*from_bundle)
-        second, changed = site(*from_bundle)
-    write(
-        "airgap",
-        {
-            "bundle_seconds": round(bundling),
-            "bundle_bytes": Path(bundle[1]).stat().st_size,
-            "site_seconds": round(first),
-            "site": "all verify.yml passed",
-            "second_seconds": round(second),
-            "second_changed": sum(changed.values()),
-        },
-    )
+        install(*from_bundle)
 
 
 def main() -> None:
