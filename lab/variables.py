@@ -91,6 +91,8 @@ ROTATED = {
         "patroni_rest_password": "",
         "patroni_application_password": "",
         "pgbouncer_auth_password": "",
+        "celery_history_password": "",
+        "agent_history_password": "",
     },
 }
 

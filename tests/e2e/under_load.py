@@ -16,7 +16,7 @@ import uuid
 import pytest
 import yaml
 
-from lab import converge, installed, inventory, settings
+from lab import converge, installed, inventory, settings, variables
 from lab.console import Console
 from tests.e2e.conftest import CHECKOUT
 from tests.e2e.ledger import Edge, Ledger, eventually
@@ -192,6 +192,24 @@ def test_a_ca_rotation_and_new_containers_fail_no_request(platform, client_bundl
     assert ledger.losses() == {}
     assert ledger.failed == []
     assert [store for store, seen in application_data(platform, "later").items() if text not in seen] == []
+    wait_until_healthy()
+
+
+@pytest.mark.parametrize("component", ["redis", "rabbitmq", "postgresql"])
+def test_a_password_rotation_fails_no_request(platform, component):
+    def rotate(change) -> None:
+        own = "patroni_application_password"  # the ledger's login
+        if variables.write_secrets(LAB.secrets_file, lambda old: change(old, component) | {own: old[own]}):
+            play("rotate_secrets.yml", "-e", f"rotate_secrets_component={component}")
+
+    with clients(timeout_seconds=60, memory=platform.has_memory) as ledger:
+        ledger.wait_for_service()
+        rotate(variables.renewed_secrets)
+        rotate(variables.without_previous)
+        ledger.wait_for_service()
+    print(f"\npassword rotation of {component}: {ledger.figures()}")
+    assert ledger.losses() == {}
+    assert ledger.failed == []
     wait_until_healthy()
 
 

@@ -144,8 +144,14 @@ SUITES = {
         THREE_HOSTS,
         lambda: [
             under_load("each host, killed in turn", "killed"),
-            under_load("rolling restarts and rotations fail no request", "not (killed or growth or take_over)"),
+            under_load("rolling restarts and rotations fail no request", "rolling_restart or ca_rotation"),
         ],
+    ),
+    "passwords": Suite(
+        "Three hosts under load: the passwords of Redis, RabbitMQ and PostgreSQL are rotated",
+        PLATFORM,
+        THREE_HOSTS,
+        lambda: [under_load("password rotations fail no request", "password_rotation")],
     ),
     "applications": Suite(
         "Three hosts: the sample applications through an update, killed hosts, a drain, a build and a removal",
