@@ -12,7 +12,7 @@ SAFE_UNIT = re.compile(r"^[A-Za-z0-9@:._*-]+$")
 
 def is_refusal(message: str) -> bool:
     """Whether a check stopped the run. Its message has the cause and the remedy, which may be another command."""
-    return bool(re.search(r"Nothing was changed|(with|[Pp]ass|[Aa]dd) `?-e \w+=", message))
+    return bool(re.search(r"Nothing was (changed|restored|written)|(with|[Pp]ass|[Aa]dd) `?-e \w+=", message))
 
 
 def components_for(role: str | None, groups: Iterable[str] = ()) -> list[str]:
