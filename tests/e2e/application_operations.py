@@ -10,12 +10,11 @@ import uuid
 import pytest
 import yaml
 
-from lab import converge
 from tests.e2e.application_faults import load
 from tests.e2e.conftest import CHECKOUT
 from tests.e2e.ledger import eventually
 from tests.e2e.under_load import LAB, play, wait_until_healthy
-from tests.tools.e2e import RECAP
+from tests.tools.e2e import RECAP, captured
 
 HOST = "node-3"
 IMAGE = "registry.service.consul:5000/{{ lookup('sutazai.platform.agent_image') }}"
@@ -53,11 +52,6 @@ def manager(platform):
     return platform.nodes[HOST]
 
 
-def ansible(playbook: str, *arguments: str) -> subprocess.CompletedProcess:
-    command, environment = [*converge.command(LAB, playbook), *arguments], converge.environment(LAB)
-    return subprocess.run(command, cwd=CHECKOUT, env=environment, capture_output=True, text=True, check=False)
-
-
 def set_application(application: dict) -> None:
     path = LAB.group_vars / "applications.yml"
     kept = [each for each in yaml.safe_load(path.read_text())["applications"] if each["name"] != application["name"]]
@@ -70,7 +64,7 @@ def replicas(manager, service: str) -> str:
 
 def test_check_mode_reports_only_a_change_and_does_not_make_it(manager):
     def changes(*arguments: str) -> int:
-        result = ansible("applications.yml", "--check", "--diff", *arguments)
+        result = captured("applications.yml", "--check", "--diff", *arguments)
         assert result.returncode == 0, result.stdout[-3000:]
         assert "example-only" not in result.stdout
         return sum(int(changed) for _host, changed, *_rest in RECAP.findall(result.stdout))
@@ -85,13 +79,13 @@ def test_one_command_prints_the_logs_of_a_service():
     text = uuid.uuid4().hex
     with load() as requests:
         requests.edge.request("GET", f"/apps/shop/api/{text}")
-    result = ansible("application_logs.yml", "-e", "application=shop", "-e", "service=api")
+    result = captured("application_logs.yml", "-e", "application=shop", "-e", "service=api")
     assert text in result.stdout
 
 
 def test_a_failed_update_is_rolled_back_and_fails_no_request():
     with load() as requests:
-        result = ansible("applications.yml", "--tags=application_services", "-e", "lab_shop_release=broken")
+        result = captured("applications.yml", "--tags=application_services", "-e", "lab_shop_release=broken")
         requests.wait_for(20)
     print(f"\nfailed update: {requests}")
     assert result.returncode != 0 and "shop_api" in result.stdout.rpartition("TASK [")[2]

@@ -5,15 +5,14 @@ Consul's restore is tried in tests/integration, since Patroni's lock is in the l
 
 from __future__ import annotations
 
-import os
+import json
 import subprocess
-import sys
 from datetime import UTC, datetime
-from pathlib import Path
 
 import pytest
 
-CHECKOUT = Path(__file__).resolve().parents[2]
+from tests.tools.e2e import captured
+
 REDIS = "set -a; . /etc/redis/admin.env; redis-cli --no-auth-warning --user admin -s /run/redis/redis-server.sock"
 COUNT = 300
 
@@ -21,13 +20,7 @@ COUNT = 300
 def playbook(name: str, component: str, **more: str) -> subprocess.CompletedProcess:
     verb = name.removesuffix(".yml")
     variables = {f"{verb}_component": component, **more}
-    command = [str(Path(sys.executable).with_name("ansible-playbook")), "-i", "inventories/lab", f"playbooks/{name}"]
-    for key, value in variables.items():
-        command += ["-e", f"{key}={value}"]
-    environment = {**os.environ, "ANSIBLE_NOCOLOR": "1", "PLATFORM_FAILURE_BUNDLE": "0"}
-    return subprocess.run(
-        command, cwd=CHECKOUT, env=environment, capture_output=True, text=True, check=False, timeout=900
-    )
+    return captured(f"playbooks/{name}", "-e", json.dumps(variables))
 
 
 def succeeded(done: subprocess.CompletedProcess) -> None:

@@ -38,6 +38,12 @@ def as_converged() -> dict[str, str]:
     return {**os.environ, **converge.environment(lab())}
 
 
+def captured(playbook: str, *arguments: str) -> subprocess.CompletedProcess[str]:
+    """Runs a playbook on the lab as `make lab` would, for a test that reads its output."""
+    command = [*converge.command(lab(), playbook), *arguments]
+    return subprocess.run(command, cwd=CHECKOUT, env=as_converged(), capture_output=True, text=True, check=False)
+
+
 @dataclass(frozen=True)
 class Played:
     """What a run of a playbook came to."""

@@ -27,7 +27,7 @@ HOSTS = (*COLLECTION, "lab", "inventories", "tests/e2e", ":!*migrat*")
 PLATFORM = (*HOSTS, *RUNTIME)
 
 TOPOLOGY = {"SIZE": "full", "LAB_MORE_HOSTS": "tests/e2e/topology_hosts.yml"}
-CLUSTERS = "--inventory=inventories/lab"
+TOPOLOGY_INVENTORY = ("--inventory=inventories/lab", f"--inventory={TOPOLOGY['LAB_MORE_HOSTS']}")
 BUCKET = {**stages.SMALL, "LAB_BUCKET": "1"}
 CHECK_NEW_HOSTS = Step("check mode on new hosts", [*TOOL, "fresh"], needs=[NEW_HOSTS.name])
 
@@ -62,14 +62,14 @@ def topology() -> list[Step]:
 
 
 def topology_faults() -> list[Step]:
-    failover = (CLUSTERS, "playbooks/failover_test.yml", "-e")
+    failover = (*TOPOLOGY_INVENTORY, "playbooks/failover_test.yml", "-e")
     grown = {"LAB_MORE_HOSTS": f"{TOPOLOGY['LAB_MORE_HOSTS']},tests/e2e/grown.yml"}
     return with_environment(
         TOPOLOGY,
         play("a killed leader loses nothing", *failover, "@tests/e2e/failover.yml"),
-        pytest("Redis and RabbitMQ are restored", "tests/e2e/restore.py", CLUSTERS),
-        play("PostgreSQL is restored", CLUSTERS, "tests/e2e/restore_postgresql.yml"),
-        pytest("a rolling reboot", "tests/e2e/reboot.py", CLUSTERS),
+        pytest("Redis and RabbitMQ are restored", "tests/e2e/restore.py"),
+        play("PostgreSQL is restored", *TOPOLOGY_INVENTORY, "tests/e2e/restore_postgresql.yml"),
+        pytest("a rolling reboot", "tests/e2e/reboot.py"),
         Step("two more hosts", [*LAB, "hosts"], grown, show=True),
         play("scaling out and in loses nothing", *failover, "@tests/e2e/scaling.yml", needs=["two more hosts"]),
     )
