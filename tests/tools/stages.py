@@ -192,7 +192,7 @@ def ci_lanes(only: Collection[str] = ()) -> list[list[Part]]:
             # Different users do not share the locks on port ranges, so the loopback tests wait for `make test`.
             Part("loopback", lambda: [runtime_tests(*marked("ci", "runtime/tests"))], after=[tested]),
         ],
-        [Part("loopback", lambda: [unit], after=[tested])],
+        [Part("loopback", lambda: [unit], after=[tested, prepared])],
         [Part("static", lambda: low_priority(ANSIBLE_LINT))],
         [Part("static", lambda: [RUNTIME_VENV, *low_priority(*TYPES, MKDOCS, modules)])],
     ]

@@ -48,6 +48,14 @@ def test_no_lane_waits_for_a_step_that_the_run_lacks(only):
     assert not only or {part.stage for part in parts} == set(only)
 
 
+def test_loopback_tests_wait_for_the_download_of_their_servers():
+    lanes = stages.ci_lanes()
+    (downloading,) = [lane for lane in lanes if any(stages.BINARIES in part.steps() for part in lane)]
+    ready = {f"loopback: {step.name}" for step in (stages.BINARIES, stages.RUNTIME_VENV)}
+    others = [part for lane in lanes if lane is not downloading for part in lane if part.stage == "loopback"]
+    assert others and all(ready.intersection(part.after) for part in others)
+
+
 def test_every_test_file_runs_in_make_test_in_ci_or_in_a_suite():
     parts = [part for lane in (*stages.quick_lanes(), *stages.ci_lanes()) for part in lane]
     commands = [set(step.argv) for each in (*parts, *suites.SUITES.values()) for step in each.steps()]
