@@ -26,7 +26,7 @@ from benchmarks.old_vs_new import load
 from benchmarks.old_vs_new.old import PARTS, OldPlatform
 
 RESULTS = LOGS / "old_vs_new"
-#: The requests per second that one simulated model server can complete.
+#: The requests per second that the old platform's simulated model server can complete.
 HOST_RATE = 4
 LATENCY_LOADS, CAPACITY_CLIENTS = (0.5, 0.9), (4, 16, 48)
 FAULT_RATE, KILLED_AFTER = 2, 3
@@ -38,12 +38,12 @@ FAULTS = {
     "kill_host": (faults.kill_host, faults.host_with_virtual_address, PARTS, faults.DOWN_SECONDS, 80),
 }
 METHOD = f"""**The model and the old platform are simulated.** The old platform is FastAPI, Celery, RabbitMQ and Redis on loopback,
-without a gateway, TLS, API keys, history or a boot time. Each host has the same model server: the old platform has 1, the new one {len(HOSTS)}.
+without a gateway, TLS, API keys, history or a boot time. Its one model server is like the largest of the new platform's {len(HOSTS)}.
 Both platforms share this machine's CPUs. Clients do not retry, and time out after {load.TIMEOUT_SECONDS} s.
 In percentiles, a failure counts as a timeout. Downtime is the number of failures divided by the offered rate.
 A killed host is off for {faults.DOWN_SECONDS} s."""
 COLUMNS = {
-    "slots": "Slots per host",
+    "slots": "Slots",
     "model": "Model time (s)",
     "clients": "Clients",
     "offered": "Offered per second",
@@ -59,23 +59,22 @@ COLUMNS = {
 Lines = list[dict[str, Any]]
 
 
-async def model_slots(lab: ModelLab) -> int:
-    found = set()
+async def model_slots(lab: ModelLab) -> list[int]:
+    found = []
     for host in HOSTS:
         async with lab.guard(host) as guard:
-            found.add(int(await guard.get("/guard/slots")))
-    if len(found) > 1:
-        raise SystemExit(f"The hosts have different numbers of slots: {sorted(found)}. Set ollama_parallel.")
-    return found.pop()
+            found.append(int(await guard.get("/guard/slots")))
+    return found
 
 
 class Comparison:
     """Both platforms with the simulated model, until `stack` is closed."""
 
     def __init__(self, stack: contextlib.ExitStack, lab: ModelLab) -> None:
-        self.lab, self.slots = lab, asyncio.run(model_slots(lab))
-        self.model_seconds = self.slots / HOST_RATE
-        self.old = OldPlatform(stack, self.slots)
+        slots = asyncio.run(model_slots(lab))
+        self.lab, self.slots = lab, {"old": max(slots), "new": sum(slots)}
+        self.model_seconds = max(slots) / HOST_RATE
+        self.old = OldPlatform(stack, max(slots))
         self.sides: dict[str, Callable[[], Client]] = {"old": self.old.client, "new": lab.edge}
         stack.enter_context(lab.stubs())
         stack.callback(faults.wait_for_recovery, lab)
@@ -92,7 +91,7 @@ class Comparison:
 
     def is_warm(self) -> bool:
         """Sends a burst of requests, so that the worker processes open their connections."""
-        found = asyncio.run(self.on_both(0.1, [0] * len(HOSTS) * (self.slots + 1)))
+        found = asyncio.run(self.on_both(0.1, [0] * (self.slots["new"] + len(HOSTS))))
         errors = {(side, each.outcome) for side in found for each in found[side] if each.outcome != COMPLETE}
         if errors:
             say(f"Not ready yet: {sorted(errors)}")
@@ -111,8 +110,8 @@ class Comparison:
     async def throughput(self) -> Lines:
         """Two clients for each slot."""
         return [
-            await self.saturate(side, self.model_seconds, 2 * hosts * self.slots, 12) | {"slots": self.slots}
-            for side, hosts in (("old", 1), ("new", len(HOSTS)))
+            await self.saturate(side, self.model_seconds, 2 * slots, 12) | {"slots": slots}
+            for side, slots in self.slots.items()
         ]
 
     async def latency(self) -> Lines:
