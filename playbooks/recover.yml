@@ -117,7 +117,6 @@
   hosts: all
   become: true
   gather_facts: false
-  any_errors_fatal: true
   tasks:
     - name: Remove the recovery marker from the new machines
       ansible.builtin.file: {path: *marker, state: absent}
@@ -128,4 +127,5 @@
           - "The recovery is complete. New machines: {{ __lost | join(', ') }}."
           - Keep the old machines off. Check your data against the plan's losses, and then run sutazai.platform.backup.
       vars: {__lost: *lost}
+      when: groups['all'] | difference(ansible_play_hosts) | length == 0
       run_once: true # noqa: run-once[task] one result for all hosts
