@@ -40,8 +40,10 @@ def as_converged() -> dict[str, str]:
 
 def captured(playbook: str, *arguments: str) -> subprocess.CompletedProcess[str]:
     """Runs a playbook on the lab as `make lab` would, for a test that reads its output."""
-    command = [*converge.command(lab(), playbook), *arguments]
-    return subprocess.run(command, cwd=CHECKOUT, env=as_converged(), capture_output=True, text=True, check=False)
+    command = [*converge.command(combined.as_made(lab()), playbook), *arguments]
+    return subprocess.run(
+        command, cwd=CHECKOUT, env=as_converged(), capture_output=True, text=True, check=False, timeout=3000
+    )
 
 
 @dataclass(frozen=True)
