@@ -85,4 +85,4 @@ def test_the_readmes_compose_file_serves_requests():
         assert status == 200 and json.loads(body)["models"], body
     finally:
         set_application({"name": "readme", "state": "absent", "delete_data": True})
-        play("applications.yml")
+        play("site.yml")
