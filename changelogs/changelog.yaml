@@ -32,6 +32,7 @@ releases:
         - A Consul snapshot is retried after any error except a rejected token, so an election no longer fails the backup.
         - Preflight no longer reports the applications' proxy as the holder of a store's port after that store has restarted.
         - A PostgreSQL switchover no longer times out while several backup repositories are all down, as in a recovery.
+        - After a refusal, the failure summary shows the whole message, without log lines.
         - The plan of ``recover`` names Neo4j's losses, and reports a blank host that ``recover_lost_hosts`` omits.
         - A failing application or a lost volume no longer leaves new hosts without monitoring and off-site backups.
         - The playbook ``rotate_secrets`` updates the Redis exporter and the Redis copier. Playbooks reject a signing key that a running agent lacks.
