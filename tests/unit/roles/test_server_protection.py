@@ -34,7 +34,6 @@ WEAKENED_BECAUSE = {
     **{f"roles/{name}/tasks/verify.yml": "The request has no secret." for name in ("kong", "envoy_gateway")},
     "roles/neo4j/vars/main.yml": "The cluster's status is public.",
     "roles/pgbouncer/templates/pgbouncer.ini.j2": "Clients log in with a password, not with a certificate.",
-    "plugins/module_utils/migration/postgresql_sides.py": "The subscribing server lacks the CA file.",
 }
 #: With a role's defaults, these templates and variables must have these settings, which are separated by semicolons.
 REQUIRED = """
