@@ -36,7 +36,6 @@ from lab import (
     network,
     nodes,
     power,
-    question,
     runtime,
     shell,
     status,
@@ -212,6 +211,8 @@ def write_variables(
     settings.state.mkdir(mode=0o700, exist_ok=True)
     settings.control_path_directory.mkdir(parents=True, exist_ok=True, mode=0o700)
     values = {
+        **variables.overrides(),
+        "platform_state_directory": str(settings.state),
         "lab_name": settings.name,
         "lab_directory": str(settings.directory),
         "lab_subnet": str(settings.subnet),
@@ -226,6 +227,7 @@ def write_variables(
     if settings.installed:
         installed.write_variables(settings, values)
     else:
+        variables.write_example(settings.group_vars.parent)
         variables.write_generated(settings.generated_file, values)
 
 
@@ -241,8 +243,8 @@ def up(console: Console, settings: Settings, command: str) -> None:
             console.say(line)
         return
     status.show(console, settings)
-    console.say()
-    question.ask(console, settings, hosts)
+    for line in progress.connection:
+        console.say(line)
 
 
 def down(console: Console, settings: Settings) -> None:

@@ -29,10 +29,6 @@ LIKE_SERVER = "node-2"
 CLOUD = {"node-1": ("stub", 181), "node-2": ("uplink", 182), "node-3": ("global", 183)}
 #: Where tests/e2e/test_alertmanager.py listens.
 ALERT_WEBHOOK = "http://127.0.0.1:9999/people"
-#: API consumers that may act for one tenant only, for tests/e2e/test_access.py.
-CONSUMERS = {"alpha": 501, "beta": 502}
-#: What containers on one machine need beside the settings of a new inventory.
-OVERRIDES = Path(__file__).with_name("installed.yml")
 
 
 def _ansible(console: Console, settings: Settings, program: str, *arguments: str, failure: str) -> None:
@@ -63,23 +59,13 @@ def new_inventory_arguments(settings: Settings) -> list[str]:
     return [word for suffix, value in values.items() for word in ("-e", f"new_inventory{suffix}={value}")]
 
 
-def add_consumers(path: Path) -> None:
-    """Adds the restricted consumers. Each key is the SHA-256 of gateway_api_key followed by the consumer's name."""
-    added = "".join(
-        f"""    - {{name: {name}, keys: ["{{{{ (gateway_api_key ~ '{name}') | hash('sha256') }}}}"], tenants: [{tenant}]}}\n"""
-        for name, tenant in CONSUMERS.items()
-    )
-    before, upstreams, after = path.read_text(encoding="utf-8").partition("  upstreams:\n")
-    path.write_text(before + added + upstreams + after, encoding="utf-8")
-
-
 def ensure_inventory(console: Console, settings: Settings) -> None:
     """An inventory that exists is kept with its edits, so the lab grows as a platform does."""
     if not settings.inventory.exists():
         arguments = ("sutazai.platform.new_inventory", *new_inventory_arguments(settings))
         _ansible(console, settings, "ansible-playbook", *arguments, failure="new_inventory failed.")
         if settings.size == "small":
-            add_consumers(settings.inventory / "group_vars" / "gateways.yml")
+            variables.add_consumers(settings.inventory / "group_vars" / "gateways.yml")
             if settings.applications:
                 applications.add(console, settings, HOSTS["small"])
             if settings.compose_platform:
@@ -130,9 +116,7 @@ def models() -> list[dict[str, Any]]:
 def write_variables(settings: Settings, generated: Mapping[str, object]) -> None:
     """Ansible reads the files of group_vars/all in alphabetical order, so this one overrides those of new_inventory."""
     values = {
-        **yaml.safe_load(OVERRIDES.read_text(encoding="utf-8")),
         **{name: value for name, value in generated.items() if name != "platform_artifact_mirror"},
-        "platform_state_directory": str(settings.state),
         "platform_artifact_directory": str(settings.cache / "artifacts"),
         "platform_build_directory": str(settings.cache / "builds"),
     }

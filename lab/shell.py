@@ -10,7 +10,7 @@ from lab import converge, installed, inventory
 from lab.errors import LabError
 from lab.settings import Settings
 
-FULL_VIP_INDEX = 60  # platform_vip in tests/e2e/platform_hosts.yml
+FULL_VIP_INDEX = 60  # platform_vip in inventories/lab/group_vars/all/main.yml
 
 
 def platform_url(settings: Settings) -> str:
@@ -36,8 +36,9 @@ def exports(settings: Settings) -> list[str]:
         "PLATFORM_URL": platform_url(settings),
         "PLATFORM_CA": str(settings.state / "pki" / "ca.crt"),
     }
-    # The shell reads the key, so that the key is never printed. The full lab has no API keys.
-    key = f"$(cat {shlex.quote(str(settings.state / 'api-key'))})" if settings.installed else ""
+    # The shell reads the key, so that the key is never printed.
+    key_file = settings.state / "api-key"
+    key = f"$(cat {shlex.quote(str(key_file))})" if values["PLATFORM_URL"] else ""
     return [
         f'export PATH={shlex.quote(str(Path(sys.executable).parent))}:"$PATH"',
         *(f"export {name}={shlex.quote(value)}" for name, value in values.items()),

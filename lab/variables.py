@@ -1,68 +1,21 @@
-"""The inventory's generated variables: secrets, made once, and what this machine's lab looks like."""
+"""The lab's inventory variables: the settings and secrets of new_inventory, and what this machine adds."""
 
 from __future__ import annotations
 
-import base64
 import os
-import secrets
-import string
-import uuid
 from collections.abc import Callable, Mapping
 from pathlib import Path
 
 import yaml
 
 from lab.errors import LabError
+from plugins.module_utils.bundle import new_inventory
 
-LENGTH = 40
-
-
-def _password() -> str:
-    alphabet = string.ascii_letters + string.digits
-    return "".join(secrets.choice(alphabet) for _ in range(LENGTH))
-
-
-def _uuid() -> str:
-    return str(uuid.UUID(bytes=secrets.token_bytes(16), version=4))
-
-
-def _gossip_key() -> str:
-    return base64.b64encode(secrets.token_bytes(32)).decode()
-
-
-SECRETS = {
-    "platform_consul_management_token": _uuid,
-    "consul_gossip_key": _gossip_key,
-    "pki_ca_passphrase": _password,
-    "rabbitmq_erlang_cookie": _password,
-    "rabbitmq_admin_password": _password,
-    "rabbitmq_application_password": _password,
-    "redis_admin_password": _password,
-    "redis_replication_password": _password,
-    "redis_sentinel_password": _password,
-    "redis_application_password": _password,
-    "patroni_superuser_password": _password,
-    "patroni_replication_password": _password,
-    "patroni_rewind_password": _password,
-    "patroni_rest_password": _password,
-    "patroni_application_password": _password,
-    "pgbouncer_auth_password": _password,
-    "pgbackrest_cipher_passphrase": _password,
-    "agent_rabbitmq_password": _password,
-    "agent_redis_password": _password,
-    "celery_rabbitmq_password": _password,
-    "autoscaler_rabbitmq_password": _password,
-    "flower_rabbitmq_password": _password,
-    "celery_history_password": _password,
-    "agent_history_password": _password,
-    "celery_memory_password": _password,
-    "flower_password": _password,
-    "registry_password": _password,
-    "prometheus_password": _password,
-    "otel_collector_password": _password,
-    "neo4j_password": _password,
-}
-
+EXAMPLE = Path(__file__).resolve().parents[1] / "examples/inventory/group_vars"
+VAULT = EXAMPLE / "all/vault.example.yml"
+OVERWRITTEN = "# Overwritten by every `make lab`. Put your changes into another file.\n"
+#: API consumers that may act for one tenant only, for tests/e2e/test_access.py.
+CONSUMERS = {"alpha": 501, "beta": 502}
 
 #: What `make lab-new-secrets` makes anew for playbooks/rotate_secrets.yml, by that playbook's component. With it, the variable that says
 #: what was in force before, where both are accepted for a while.
@@ -97,6 +50,36 @@ ROTATED = {
 }
 
 
+def add_consumers(path: Path) -> None:
+    """Adds the restricted consumers. Each key is the SHA-256 of gateway_api_key followed by the consumer's name."""
+    added = "".join(
+        f"""    - {{name: {name}, keys: ["{{{{ (gateway_api_key ~ '{name}') | hash('sha256') }}}}"], tenants: [{tenant}]}}\n"""
+        for name, tenant in CONSUMERS.items()
+    )
+    before, upstreams, after = path.read_text(encoding="utf-8").partition("  upstreams:\n")
+    path.write_text(before + added + upstreams + after, encoding="utf-8")
+
+
+def write_example(group_vars: Path) -> None:
+    """Writes new_inventory's settings for separate hosts. Their file names sort before those of the lab's own files."""
+    for outdated in group_vars.glob("*/example_*.yml"):
+        outdated.unlink()
+    for source in set(EXAMPLE.rglob("*.yml")) - {VAULT}:
+        group = group_vars / (source.stem if source.parent == EXAMPLE else source.parent.name)
+        group.mkdir(parents=True, exist_ok=True)
+        text = new_inventory.named(source.read_text(encoding="utf-8"), "lab")
+        _write(group / f"example_{source.name}", OVERWRITTEN + text, 0o644)
+    add_consumers(group_vars / "gateways/example_gateways.yml")
+
+
+def overrides() -> dict[str, object]:
+    return dict(yaml.safe_load(Path(__file__).with_name("overrides.yml").read_text(encoding="utf-8")))
+
+
+def new_secrets() -> dict[str, str]:
+    return dict(yaml.safe_load(new_inventory.with_secrets(VAULT.read_text(encoding="utf-8"))))
+
+
 def _rotated(component: str) -> dict[str, str]:
     known = {**ROTATED, "all": {name: previous for names in ROTATED.values() for name, previous in names.items()}}
     if component not in known:
@@ -105,7 +88,7 @@ def _rotated(component: str) -> dict[str, str]:
 
 
 def renewed_secrets(existing: Mapping[str, str], component: str) -> dict[str, str]:
-    """New values for a component's secrets; what was in force stays as the previous one."""
+    """Generates a component's secrets, and keeps the replaced values in the variables for previous secrets."""
     names = _rotated(component)
     unfinished = [previous for previous in names.values() if previous and existing.get(previous)]
     if unfinished:
@@ -113,7 +96,7 @@ def renewed_secrets(existing: Mapping[str, str], component: str) -> dict[str, st
             f"The previous rotation is not finished. These variables are still set: {', '.join(unfinished)}.",
             f"Run playbooks/rotate_secrets.yml, then `make lab-forget-secrets SECRETS={component}`, then the playbook again.",
         )
-    new = {name: SECRETS[name]() for name in names}
+    new = {name: value for name, value in new_secrets().items() if name in names}
     return {
         **existing,
         **new,
@@ -127,8 +110,8 @@ def without_previous(existing: Mapping[str, str], component: str) -> dict[str, s
 
 
 def complete_secrets(existing: Mapping[str, str]) -> dict[str, str]:
-    """What exists stays as it is; what is missing is made."""
-    return {**existing, **{name: make() for name, make in SECRETS.items() if name not in existing}}
+    """Adds the missing secrets."""
+    return {**new_secrets(), **existing}
 
 
 def write_secrets(path: Path, change: Callable[[Mapping[str, str]], dict[str, str]] = complete_secrets) -> bool:
@@ -144,8 +127,7 @@ def write_secrets(path: Path, change: Callable[[Mapping[str, str]], dict[str, st
 
 
 def write_generated(path: Path, values: Mapping[str, object]) -> None:
-    header = "# Overwritten by every `make lab`. Put your changes into another file.\n"
-    _write(path, header + "---\n" + yaml.safe_dump(dict(values), sort_keys=False), 0o644)
+    _write(path, OVERWRITTEN + "---\n" + yaml.safe_dump(dict(values), sort_keys=False), 0o644)
 
 
 def _write(path: Path, text: str, mode: int) -> None:

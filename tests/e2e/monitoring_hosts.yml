@@ -18,6 +18,3 @@ all:
         backup-1:
         client-1:
       vars: {jaeger_memory_bytes: 268435456, preflight_memory_needs_mb: {jaeger: 256}}
-    redis:
-      vars:
-        redis_metrics_password: "{{ prometheus_password | hash('sha256') }}"

@@ -21,37 +21,11 @@ all:
         lb-1: {lab_address_index: 61}
         lb-2: {lab_address_index: 62}
       vars:
-        platform_vip: "{{ lab_subnet_prefix }}.60"
-        # One client sends the whole load of a test.
-        haproxy_client_requests_per_second: 2000
         haproxy_drain_seconds: 60
-        haproxy_connections_maximum: 5000 # a host of the lab may not open as many files as a server
     gateways:
       hosts:
         gateway-1: {lab_address_index: 64}
         gateway-2: {lab_address_index: 65}
-      vars:
-        gateway_engine: envoy_gateway # the lab has no package of Kong
-        gateway_routes:
-          upstreams:
-            - name: fabio
-              hosts: >-
-                {%- set hosts = [] -%}
-                {%- for host in groups['fabio'] -%}
-                {%- set _ = hosts.append({'address': hostvars[host].platform_address, 'port': 9999}) -%}
-                {%- endfor -%}
-                {{ hosts }}
-          services:
-            - name: agents
-              protocol: https
-              tls: {server_name: fabio.service.consul}
-              upstreams: [{name: fabio}]
-              idle_timeout_seconds: 300
-              chunked_requests: true
-              retries: 8
-              active_check: {path: /health, interval_seconds: 2, timeout_seconds: 1, unhealthy_after: 2}
-          routes:
-            - {name: agents, service: agents, path: /v1, repeatable: true}
     swarm_managers:
       hosts:
         manager-1: {lab_address_index: 71}

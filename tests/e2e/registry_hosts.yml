@@ -16,6 +16,5 @@ all:
         manager-1: &image
           agent_image_source: registry
           agent_image: "registry.service.consul:5000/{{ lab_agent_image }}"
-          agent_registry_password: "{{ registry_password }}"
         manager-2: *image
         manager-3: *image

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.installed import CONSUMERS
+from lab.variables import CONSUMERS
 from tests.e2e.ledger import Edge, eventually
 
 ALPHA, BETA = CONSUMERS["alpha"], CONSUMERS["beta"]

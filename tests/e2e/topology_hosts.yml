@@ -9,17 +9,16 @@ all:
         rabbitmq-3: {lab_release: bookworm}
     gateways:
       hosts:
-        gateway-1: {lab_address_index: 64}
-        gateway-2: {lab_address_index: 65}
-      vars:
-        gateway_engine: envoy_gateway
-        gateway_routes:
-          upstreams:
-            - name: status
-              hosts: [{address: 127.0.0.1, port: 9901}]
-          services:
-            - name: status
-              upstreams: [{name: status}]
-              active_check: {path: /ready}
-          routes:
-            - {name: status, service: status, path: /ready, path_match: exact, methods: [GET]}
+        gateway-1:
+          lab_address_index: 64
+          gateway_routes: &routes # a host variable, to override the routes to Fabio
+            upstreams:
+              - name: status
+                hosts: [{address: 127.0.0.1, port: 9901}]
+            services:
+              - name: status
+                upstreams: [{name: status}]
+                active_check: {path: /ready}
+            routes:
+              - {name: status, service: status, path: /ready, path_match: exact, methods: [GET]}
+        gateway-2: {lab_address_index: 65, gateway_routes: *routes}

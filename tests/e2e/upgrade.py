@@ -10,6 +10,7 @@ import dataclasses
 import json
 import os
 import secrets
+import shutil
 import subprocess
 import threading
 import uuid
@@ -17,7 +18,7 @@ import uuid
 import pytest
 import yaml
 
-from lab import inventory, settings
+from lab import converge, inventory, settings
 from tests.e2e.conftest import CHECKOUT
 from tests.e2e.ledger import RETRY_AFTER_SECONDS, Edge, Ledger, eventually
 
@@ -106,6 +107,18 @@ def docker_start_times(lab: settings.Settings) -> set[str]:
     return {output("docker", "exec", lab.container(host), *show) for host in ("agent-1", "agent-2")}
 
 
+def upgrade(lab: settings.Settings) -> None:
+    """Keeps the release's inventory and secrets, except for the generated versions and checksums."""
+    released = shutil.copytree(lab.inventory, lab.directory / "released")
+    output("git", "-C", lab.checkout, "checkout", "-")  # the commit that was HEAD when the test started
+    make(lab, "lab-hosts")
+    shutil.copy(lab.generated_file, released / "group_vars/all")
+    shutil.rmtree(lab.inventory)
+    released.rename(lab.inventory)
+    environment = os.environ | converge.environment(lab)
+    subprocess.run(converge.command(lab, "site.yml"), cwd=lab.checkout, env=environment, check=True)
+
+
 @pytest.mark.parametrize("release", RELEASES)
 def test_an_upgrade_from_the_released_commit_fails_no_request(lab, release):
     make(lab, "lab")
@@ -114,8 +127,7 @@ def test_an_upgrade_from_the_released_commit_fails_no_request(lab, release):
         backlog = Backlog(ledger.edge)
         backlog.start()
         ledger.wait_for_service()
-        output("git", "-C", lab.checkout, "checkout", "-")  # the commit that was HEAD when the test started
-        make(lab, "lab")
+        upgrade(lab)
         ledger.wait_for_service()
     backlog.finish()
     print(f"\nupgrade from {release}: {ledger.figures()}; {len(backlog.accepted)} tasks in the backlog")

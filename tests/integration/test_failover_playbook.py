@@ -10,7 +10,7 @@ CHECKOUT = Path(__file__).resolve().parents[2]
 
 
 def test_a_production_inventory_is_refused_without_a_connection():
-    command = ["ansible-playbook", "-i", "inventories/production", "playbooks/failover_test.yml"]
+    command = ["ansible-playbook", "-i", "examples/inventory", "playbooks/failover_test.yml"]
     command += ["-e", "failover_component=redis", "-e", "failover_fault=stop_host"]
     # Whoever connects fails, and says so in another way.
     environment = {

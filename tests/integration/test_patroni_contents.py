@@ -77,7 +77,7 @@ def test_databases_and_their_owners_come_with_their_extensions_and_go_together(s
 
 
 def test_workers_and_agents_get_what_the_history_needs(server, tmp_path):
-    production = yaml.safe_load((CHECKOUT / "inventories/production/group_vars/postgresql.yml").read_text())
+    production = yaml.safe_load((CHECKOUT / "examples/inventory/group_vars/postgresql.yml").read_text())
     clients = {
         "agents": {"hosts": {"agent-1": {"celery_history_password": "of-workers"}}},
         "swarm_managers": {"hosts": {"manager-1": {"agent_history_password": "of-agents"}}},

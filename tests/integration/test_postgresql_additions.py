@@ -8,7 +8,7 @@ import yaml
 from tests.integration.module_process import ModuleProcess
 from tests.integration.postgresql_server import CHECKOUT, Place, installed, start
 
-TABLE = yaml.safe_load((CHECKOUT / "inventories/production/group_vars/postgresql.yml").read_text(encoding="utf-8"))[
+TABLE = yaml.safe_load((CHECKOUT / "examples/inventory/group_vars/postgresql.yml").read_text(encoding="utf-8"))[
     "patroni_partitioned_tables"
 ][0]
 DECLARED = {name: value for name, value in TABLE.items() if name not in ("database", "owner")}

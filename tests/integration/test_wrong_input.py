@@ -20,7 +20,7 @@ def test_wrong_input_is_told_before_anything_is_reached(playbook, variables, say
     done = run_ansible(
         "ansible-playbook",
         "-i",
-        "inventories/production",
+        "examples/inventory",
         f"playbooks/{playbook}.yml",
         "-e",
         variables,

@@ -108,7 +108,7 @@ def playbook(root):
 
 
 def inventory(root):
-    change(root, "inventories/production/observability.yml", "    flower:", "    messages:\n    flower:")
+    change(root, "examples/inventory/observability.yml", "    flower:", "    messages:\n    flower:")
 
 
 NOT_THERE = "meta/components.yml has motd, but there is no roles/motd."
@@ -128,7 +128,7 @@ STEPS = (
 
 @pytest.fixture
 def tree(tmp_path):
-    for part in ("meta", "playbooks", "inventories/production", "roles"):
+    for part in ("meta", "playbooks", "examples/inventory", "roles"):
         shutil.copytree(CHECKOUT / part, tmp_path / part, ignore=shutil.ignore_patterns("__pycache__"))
     return tmp_path
 

@@ -38,7 +38,7 @@ def test_the_dependencies_are_the_collections_that_are_used():
     galaxy = set(load_yaml(CHECKOUT / "galaxy.yml")["dependencies"]) | {"ansible.builtin"}
     used = set()
     for name in tracked():
-        if name.endswith(".yml") and name.startswith(("roles/", "playbooks/", "inventories/production/")):
+        if name.endswith(".yml") and name.startswith(("roles/", "playbooks/", "examples/inventory/")):
             text = text_of(name)
             used |= set(
                 re.findall(r"\b((?:(?:ansible|community|grafana)\.[a-z]+|prometheus\.prometheus))\.[a-z_]+\b", text)

@@ -146,7 +146,7 @@ class Tree:
 
     def unknown_groups(self) -> list[str]:
         """Groups of the table that the production inventory doesn't have, not even as a comment that says what they are for."""
-        texts = [path.read_text(encoding="utf-8") for path in self.root.glob("inventories/production/*.yml")]
+        texts = [path.read_text(encoding="utf-8") for path in self.root.glob("examples/inventory/*.yml")]
         known = set(re.findall(r"^ +(?:# )?([a-z0-9_]+):", "\n".join(texts), re.M))
         return sorted({group for role in self.table.roles().values() for group in role.groups} - known - {"all"})
 

@@ -38,7 +38,7 @@ SHELL_COMMENT = re.compile(r"^# .*", re.M)  # in scripts that a Python string ho
 PROGRAMS = ("plugins/", "programs/", "runtime/src/", "lab/", "benchmarks/", "tests/tools/")
 ANSIBLE = ("site.yml", "playbooks/", "roles/", "plugins/", "meta/", "galaxy.yml", "changelogs/", "lab/")
 #: Users copy these files, so their comments count too.
-EXAMPLES = ("inventories/production/", "examples/")
+EXAMPLES = ("examples/",)
 
 
 @functools.lru_cache(maxsize=1)

@@ -289,10 +289,6 @@ def pages() -> dict[Path, str]:
     found[port_table.PAGE] = port_table.page()
     found[playbook_list.PAGE] = playbook_list.page()
     found[runbook.PAGE] = runbook.page()
-    # Not a symlink: users edit inventories/production, and their hosts and secrets must stay out of the example.
-    example = CHECKOUT / "inventories" / "production"
-    for path in example.rglob("*.yml"):
-        found[CHECKOUT / "examples" / "inventory" / path.relative_to(example)] = path.read_text(encoding="utf-8")
     return found
 
 

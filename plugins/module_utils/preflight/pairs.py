@@ -373,7 +373,7 @@ def history(inventory: Inventory) -> list[Problem]:
                 Problem(
                     "The task history needs the table agent_data, which patroni_partitioned_tables doesn't declare.",
                     host.where("celery_history_password"),
-                    "Declare the table as in inventories/production/group_vars/postgresql.yml, or set "
+                    "Declare the table as in examples/inventory/group_vars/postgresql.yml, or set "
                     "celery_history_password to '' to disable the history.",
                     (host.name,),
                 )

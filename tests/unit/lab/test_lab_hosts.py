@@ -1,8 +1,6 @@
-import base64
 import io
 import stat
 import tarfile
-import uuid
 
 import pytest
 import yaml
@@ -102,7 +100,7 @@ def test_secrets_are_made_once_and_added_to(tmp_path):
     path = tmp_path / "secrets.yml"
     assert variables.write_secrets(path)
     first = yaml.safe_load(path.read_text())
-    assert first.keys() == variables.SECRETS.keys()
+    assert first.keys() == variables.new_secrets().keys()
     assert stat.S_IMODE(path.stat().st_mode) == 0o600
     assert not variables.write_secrets(path)
 
@@ -113,14 +111,6 @@ def test_secrets_are_made_once_and_added_to(tmp_path):
     second = yaml.safe_load(path.read_text())
     assert {**second, "pki_ca_passphrase": None} == {**first, "pki_ca_passphrase": None}
     assert second["pki_ca_passphrase"]
-
-
-def test_secrets_have_their_forms():
-    made = variables.complete_secrets({})
-    uuid.UUID(made.pop("platform_consul_management_token"))
-    assert len(base64.b64decode(made.pop("consul_gossip_key"))) == 32
-    assert all(len(value) >= 32 and value.isalnum() for value in made.values())
-    assert len(set(made.values())) == len(made)
 
 
 def test_generated_variables_are_written_whole(tmp_path):

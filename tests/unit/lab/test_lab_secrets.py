@@ -12,7 +12,7 @@ from lab.errors import LabError
 def test_what_is_there_stays_and_what_is_missing_is_made():
     made = variables.complete_secrets({"redis_admin_password": "there"})
     assert made["redis_admin_password"] == "there"
-    assert set(made) == set(variables.SECRETS)
+    assert set(made) == set(variables.new_secrets())
 
 
 def test_new_ones_keep_the_old_ones_as_previous():
@@ -30,7 +30,7 @@ def test_a_change_that_is_not_finished_is_not_overtaken():
     with pytest.raises(LabError, match="is not finished"):
         variables.renewed_secrets(once, "redis")
     done = variables.without_previous(once, "redis")
-    assert set(done) == set(variables.SECRETS)
+    assert set(done) == set(variables.new_secrets())
     assert variables.renewed_secrets(done, "redis")["redis_previous_admin_password"] == once["redis_admin_password"]
 
 

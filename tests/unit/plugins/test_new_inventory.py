@@ -112,18 +112,6 @@ def test_with_that_it_is_sound(inventory):
     assert examine(inventory) == ([], [])
 
 
-def test_the_checkout_has_the_same_example():
-    """The folder that people copied and edit in place isn't packed, since it may hold secrets: examples/inventory is."""
-
-    def files(directory: pathlib.Path) -> dict[str, str]:
-        return {str(path.relative_to(directory)): path.read_text() for path in directory.rglob("*.yml")}
-
-    production = files(ROOT / "inventories/production")
-    assert {name: text for name, text in production.items() if not name.endswith("/vault.yml")} == files(EXAMPLE), (
-        "copy one over the other: examples/inventory, inventories/production"
-    )
-
-
 def hosts(count: int) -> str:
     return ",".join(f"host-{number}=10.1.2.{10 + number}" for number in range(count))
 

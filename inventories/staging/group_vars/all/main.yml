@@ -1,5 +1,5 @@
 ---
-# What differs from production is here and in hosts.yml; the comments are in production's files.
+# examples/inventory explains these settings.
 # The controller itself (localhost), which some plays run on, has no platform_address.
 ansible_host: "{{ 'localhost' if inventory_hostname == 'localhost' else platform_address }}"
 ansible_user: deploy

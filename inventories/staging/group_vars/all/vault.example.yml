@@ -1,1 +1,1 @@
-../../../production/group_vars/all/vault.example.yml
+../../../../examples/inventory/group_vars/all/vault.example.yml

@@ -1042,17 +1042,17 @@ def test_all_problems_are_in_one_message(tmp_path):
     assert all(f"\n {number}. " in text for number in range(1, 5))
 
 
-@pytest.mark.parametrize("name", ["production", "staging"])
+@pytest.mark.parametrize("name", ["examples/inventory", "inventories/staging"])
 def test_a_shipped_inventory_lacks_nothing_but_its_secrets(name):
     """And what only its owner knows: tests/unit/plugins/test_new_inventory.py."""
-    problems, warnings = collector_of(ROOT / "inventories" / name).examine()[1:3]
+    problems, warnings = collector_of(ROOT / name).examine()[1:3]
     assert [warning.what.split(". ")[0] for warning in warnings] == (
         ["The database backups are stored on one host (staging-backup-1)"]
-        if name == "staging"
+        if name == "inventories/staging"
         else ["alertmanager_receivers is empty"]
     )
     examples = {problem.what.split(" ")[2] for problem in problems if problem.what.endswith("is an example value.")}
-    example = yaml.safe_load((ROOT / "inventories" / name / "group_vars/all/vault.example.yml").read_text())
+    example = yaml.safe_load((ROOT / name / "group_vars/all/vault.example.yml").read_text())
     assert {secret for secret in examples if "[" not in secret} == set(example)
     assert {*SECRET_NAMES, "platform_consul_management_token", "consul_gossip_key"} <= examples
     others = {problem.where for problem in problems if not problem.what.endswith("is an example value.")}

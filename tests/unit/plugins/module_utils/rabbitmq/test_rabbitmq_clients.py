@@ -14,13 +14,20 @@ CLIENTS = {name: {"name": name, "password": f"of-{name}", "vhost": "/"} for name
 CLIENTS["celery"]["reads"] = "dead-letters"
 
 
-def test_they_are_those_that_inventories_have_listed_by_hand():
-    """The lab's list, under which the whole platform is tested."""
-    lab = yaml.safe_load((ROOT / "inventories/lab/group_vars/rabbitmq.yml").read_text(encoding="utf-8"))[
-        "rabbitmq_users"
-    ]
-    by_hand = {user["name"]: (user.get("tags", []), user["permissions"]) for user in lab if user["name"] in CLIENTS}
-    assert {user["name"]: (user["tags"], user["permissions"]) for user in users(CLIENTS, TOPOLOGY, [])} == by_hand
+def test_each_client_gets_only_the_permissions_that_it_needs():
+    events, control = r"^(celeryev.*|.*celery\.pidbox)$", r"celery.*|.*celery\.pidbox"
+    work = rf"{control}|tasks|inference|health|processing|training|history|ai\.tasks\..*"
+    workers = {
+        "vhost": "/",
+        "configure": f"^({control})$",
+        "write": f"^({work})$",
+        "read": rf"^({work}|dead\-letters)$",
+    }
+    assert {user["name"]: (user["tags"], user["permissions"]) for user in users(CLIENTS, TOPOLOGY, [])} == {
+        "celery": ([], [workers]),
+        "flower": ([], [{"vhost": "/", "configure": events, "write": events, "read": events}]),
+        "autoscaler": (["management"], [{"vhost": "/", "configure": "^$", "write": "^$", "read": "^$"}]),
+    }
 
 
 def test_who_is_listed_or_has_no_password_is_left_out():

@@ -1,5 +1,5 @@
 ---
-# What the labs of one and three hosts set beside the inventory that new_inventory wrote. lab/installed.py adds paths, versions and checksums.
+# What every lab changes in a new inventory. `make lab` adds paths, versions and checksums.
 ansible_ssh_private_key_file: "{{ lab_directory }}/ssh/id_ed25519"
 # The post-quantum key exchange would cost a third of a CPU second for each connection. AES, which CPUs accelerate, copies large files faster.
 ansible_ssh_common_args: >-

@@ -1,4 +1,3 @@
 ---
-jaeger_password: "{{ prometheus_password }}"
 jaeger_artifact_member: jaeger # as the lab builds it
 jaeger_page_directory: "{{ lab_directory }}/../lab/traces"

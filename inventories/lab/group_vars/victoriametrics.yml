@@ -1,2 +1,0 @@
----
-victoriametrics_password: "{{ prometheus_password }}"
