@@ -325,17 +325,18 @@ class Collector:
         return str(tag.description or "").strip("<>")
 
     def example_values(self, given: list[str]) -> frozenset[str]:
-        """Values of example files beside the inventory and in the collection: whoever copied one must change them."""
+        """The values in files such as vault.example.yml, from the inventory and the collection. No secret may have one."""
         folders = [
             source if os.path.isdir(source) else os.path.dirname(source) for source in given if "," not in source
         ]
-        folders.append(os.path.join(ROOT, "inventories"))
-        patterns = [os.path.join(folder, "**", "*example*.yml") for folder in folders]
+        folders.append(os.path.join(ROOT, "examples"))
+        patterns = [os.path.join(folder, "**", "*example.yml") for folder in folders]
         files = {file for pattern in patterns for file in glob.glob(pattern, recursive=True)}
         values: set[str] = set()
         for file in sorted(files):
             try:
-                content = self.loader.load_from_file(file)
+                # Ansible would reuse a cached copy, whose templates it does not render.
+                content = self.loader.load_from_file(file, cache="none")
             except AnsibleError:
                 continue
             values |= (

@@ -115,7 +115,7 @@ def test_env_of_the_trial_has_the_address_of_its_host(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("more_hosts", [PLATFORM_HOSTS, ""])
-def test_env_of_the_full_lab_uses_the_checkout_and_has_no_key(tmp_path: Path, more_hosts: str) -> None:
+def test_env_of_the_full_lab_uses_the_checkout(tmp_path: Path, more_hosts: str) -> None:
     lab = settings.load(tmp_path, {"SIZE": "full", "LAB_MORE_HOSTS": more_hosts})
     for path in (*lab.host_files, lab.generated_file, lab.made_inventory):
         path.parent.mkdir(parents=True, exist_ok=True)
@@ -123,12 +123,12 @@ def test_env_of_the_full_lab_uses_the_checkout_and_has_no_key(tmp_path: Path, mo
         shutil.copy(cli.CHECKOUT / path.relative_to(tmp_path), path)
     lab.generated_file.touch()
     combined.write(lab)
-    groups = yaml.safe_load((cli.CHECKOUT / PLATFORM_HOSTS).read_text())["all"]["children"]
-    vip = groups["load_balancers"]["vars"]["platform_vip"].replace("{{ lab_subnet_prefix }}", "10.203.0")
+    lab.state.mkdir()
+    (lab.state / "api-key").write_text("the-key")
     found = evaluated(lab)
-    assert found["PLATFORM_URL"] == (f"https://{vip}" if more_hosts else "")
+    assert found["PLATFORM_URL"] == ("https://10.203.0.60" if more_hosts else "")
     assert found["ANSIBLE_CONFIG"] == str(tmp_path / "ansible.cfg")
-    assert found["API_KEY"] == ""
+    assert found["API_KEY"] == ("the-key" if more_hosts else "")
 
 
 def test_env_without_a_lab_prints_nothing_for_eval(
