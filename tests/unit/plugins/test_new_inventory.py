@@ -129,7 +129,7 @@ def test_a_list_of_hosts_gets_monitoring_and_a_warning_about_the_receiver(tmp_pa
 def test_the_variables_of_a_host_in_example_com_are_not_example_values(tmp_path):
     write(path=str(tmp_path / "prod"), hosts="a.example.com=192.0.2.1")
     (tmp_path / "prod/host_vars").mkdir()
-    own = {"redis_port": "{{ 6000 + 379 }}", "redis_admin_password": "k3Jq" * 10}
+    own = {"redis_port": "{{ 6000 + 379 }}", "redis_admin_password": "k3JqZ81xWm" * 4}
     (tmp_path / "prod/host_vars/a.example.com.yml").write_text(yaml.safe_dump(own))
     assert examine(tmp_path / "prod")[0] == []
 
