@@ -21,6 +21,7 @@ releases:
         - Preflight checks downloads, the apt sources of new hosts, and ``platform_address``.
         - The collection no longer installs ``ansible.posix``, ``community.docker`` and ``community.rabbitmq``.
         - The only example inventory is ``examples/inventory``. The full lab uses its settings, and therefore needs an API key.
+        - The target ``make migration-demo-large`` migrates the Compose host of ``make migration-demo``, and needs 7 hosts.
         - Messages name playbooks as users run them, such as ``sutazai.platform.backup``.
         - base - the role keeps a running time service, accepts ``base_time_servers``, and verifies the clock.
         - new_inventory - new options for SSH addresses, a bastion and a Kong pair. Three or more hosts always get monitoring.

@@ -13,12 +13,12 @@ export SIZE HOSTS LIMIT ARGS PURGE RELEASE SECRETS
 lab: $(VENV_STAMP) ## Create the lab and install the platform (SIZE=small|trial|full, HOSTS=, LIMIT=, ARGS=)
 	@$(LAB) up
 migration-demo: export LAB_COMPOSE_PLATFORM = 1
-migration-demo: override SIZE = small
+migration-demo migration-demo-large: override SIZE = small
 migration-demo: lab ## Migrate a Docker Compose host to a new three-host lab, roll back, and migrate again, while clients write
 	@$(BIN)/python -m benchmarks migration_compose
-migration-demo-large: export LAB_MORE_HOSTS = tests/e2e/platform_hosts.yml,lab/old_platform/hosts.yml
-migration-demo-large: lab ## Migrate 2 million rows and 500,000 keys to the full lab and roll back, while clients write
-	@$(BIN)/python -m benchmarks migration_large
+migration-demo-large: export LAB_COMPOSE_PLATFORM = redis-cluster
+migration-demo-large: lab ## The same with 2 million rows and 500,000 keys, and a second migration into a Redis Cluster
+	@$(BIN)/python -m benchmarks migration_compose --rows 2000000 --keys 500000
 lab-hosts: $(VENV_STAMP) ## Start the lab's hosts and package mirror without installing the platform (HOSTS=)
 	@$(LAB) hosts
 lab-fresh: $(VENV_STAMP) ## Recreate the lab's hosts and install the platform, keeping the caches

@@ -10,19 +10,12 @@ from lab import combined, converge, inventory, keys, settings
 
 
 class Hosts:
-    """Asked and told by SSH. `more_hosts` is the LAB_MORE_HOSTS that the lab was made with; by default the lab says it."""
+    """Runs commands over SSH, and playbooks with the lab's inventory."""
 
-    def __init__(self, more_hosts: str | None = None) -> None:
-        told = {} if more_hosts is None else {"LAB_MORE_HOSTS": more_hosts}
-        self.settings = combined.as_made(settings.load(ROOT, {**os.environ, **told}))
+    def __init__(self) -> None:
+        self.settings = combined.as_made(settings.load(ROOT))
         self.everyone = inventory.load(*self.settings.host_files)
         self.addresses = {host.name: self.settings.address(host.index) for host in self.everyone}
-        self.virtual_address = self.settings.address(60)
-        self.authority = self.settings.directory / "state" / "pki" / "ca.crt"
-
-    def called(self, *groups: str) -> list[str]:
-        """The hosts that are called like one of these groups: manager-1, manager-2, …"""
-        return sorted(name for name in self.addresses if name.rpartition("-")[0] in groups)
 
     def members(self, group: str) -> list[str]:
         return [host.name for host in self.everyone if group in host.groups]

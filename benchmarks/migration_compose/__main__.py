@@ -1,6 +1,7 @@
 """Migrate a Docker Compose host to the three-host lab, roll back, and migrate again through finish.yml, while clients write.
 
 `make migration-demo` creates the lab and runs this. The migration is finished afterwards, so another run needs `make lab-down` first.
+`make migration-demo-large` uses more data, and then migrates a second Redis into a Redis Cluster and back.
 """
 
 from __future__ import annotations
@@ -11,29 +12,35 @@ import os
 import socket
 import ssl
 import sys
+import threading
 import time
-from collections import Counter
 from typing import Any
 
 from benchmarks.common.hosts import Hosts
 from benchmarks.common.report import LOGS, ROOT, keep, paragraphs, say, table
 from benchmarks.migration_compose.company import OLD, Company
-from benchmarks.migration_compose.writers import Endpoint, Writer
+from benchmarks.migration_compose.writers import Api, Writer
+from lab.compose_platform import REDIS_HOSTS
 from lab.installed import VIP_INDEX
 
 RESULTS = LOGS / "migration_compose"
-ROWS, KEYS = 100_000, 20_000
 STORES = {"rows": "PostgreSQL", "invoices": "PostgreSQL, new table", "keys": "Redis", "messages": "RabbitMQ"}
+COLUMNS = STORES | {"carts": "Redis Cluster"}
 NEW_TABLE = "CREATE TABLE invoices (number bigserial PRIMARY KEY, reference text NOT NULL UNIQUE);"
 NEW_COLUMN = "ALTER TABLE invoices ADD COLUMN due timestamptz; ALTER TABLE invoices ALTER due SET DEFAULT now();"
 WRITABLE = "SET default_transaction_read_only = off;"
 
 
+def existing(count: int) -> set[str]:
+    return {f"old-{number}" for number in range(1, count + 1)}
+
+
 class Demo:
-    def __init__(self, company: Company) -> None:
-        self.company = company
-        self.endpoint = Endpoint(company.hosts.addresses[OLD])
-        self.writers = {store: Writer(self.endpoint, store) for store in STORES}
+    def __init__(self, company: Company, rows: int, keys: int) -> None:
+        self.company, self.rows, self.keys = company, rows, keys
+        self.api = Api(company.hosts.addresses[OLD])
+        self.running = threading.Event()  # cleared while both sides are compared
+        self.writers = {store: Writer(self.api.write, store, self.running) for store in STORES}
         self.steps: list[dict[str, Any]] = []
         self.checks: list[dict[str, Any]] = []
 
@@ -55,14 +62,14 @@ class Demo:
 
     def check(self, title: str, side: str, compare: bool = True) -> None:
         """Pauses the clients, then checks the ledgers on the active side and compares both sides' dumps."""
-        self.endpoint.running.clear()
+        self.running.clear()
         time.sleep(5)
         found, dump = self.company.references(side), self.company.dump(side)
         other = self.company.dump("old" if side == "new" else "new") if compare else None
         expected = {store: set(each.acknowledged) for store, each in self.writers.items()}
         acknowledged = sum(map(len, expected.values()))
-        expected["rows"] |= {f"old-{number}" for number in range(1, ROWS + 1)}
-        expected["old keys"] = {f"old-{number}" for number in range(1, KEYS + 1)}
+        expected["rows"] |= existing(self.rows)
+        expected["old keys"] = existing(self.keys)
         self.checks.append(
             {
                 "check": title,
@@ -73,10 +80,10 @@ class Demo:
             }
         )
         say(json.dumps(self.checks[-1]))
-        self.endpoint.running.set()
+        self.running.set()
 
     def run(self) -> None:
-        self.endpoint.running.set()
+        self.running.set()
         for store in ("rows", "keys", "messages"):
             self.writers[store].start()
         self.play("install the Redis copier", "cache", "--tags=redis_copier")
@@ -89,36 +96,57 @@ class Demo:
         self.check("after the cutover", "new")
         self.play("rollback to phase 1", "migrate/rollback", "--extra-vars=migration_back_to=1")
         self.check("after the rollback", "old")
-        with socket.create_connection((self.endpoint.host, 80)):  # Docker forwards it past the migration proxy
+        with socket.create_connection((self.api.host, 80)):  # Docker forwards it past the migration proxy
             self.play("phase 2 again", "migrate/phase2_services")
             impatient = '--extra-vars={"migration_gateway_drain_seconds": 2}'
             refusal = "still go directly to the old gateway's container"
             self.play("phase 3, refused for a direct client", "migrate/phase3_cutover", impatient, refusal=refusal)
         self.play("phase 3 again", "migrate/phase3_cutover")
         settings = self.company.settings
-        self.endpoint.running.clear()
+        self.running.clear()
         time.sleep(1)
-        self.endpoint.host, self.endpoint.prefix = settings.address(VIP_INDEX), "/apps/shop/api"
-        self.endpoint.tls = ssl.create_default_context(cafile=settings.state / "pki/ca.crt")
+        self.api.host, self.api.prefix = settings.address(VIP_INDEX), "/apps/shop/api"
+        self.api.tls = ssl.create_default_context(cafile=settings.state / "pki/ca.crt")
         self.check("after the second cutover", "new")
         self.play("finish", "migrate/finish")
         self.company.hosts.run(OLD, "cd /srv/project && docker compose down --timeout 2")
         self.play("smoke test without the old host's containers", "smoke_test")
         self.check("after finish.yml", "new", compare=False)
 
+    def move_into_redis_cluster(self) -> None:
+        direct = self.company.start_second_redis(self.keys)
+        self.company.legacy = "legacy_redis.yml"
+        self.writers["carts"] = writer = Writer(direct.write, "carts", self.running)
+        writer.start()
+
+        def check(title: str, side: str) -> None:
+            if direct.active != side or not writer.is_alive():
+                sys.exit(f"{title}: the client does not write to the {side} side.")
+            acknowledged = set(writer.acknowledged)
+            lost = len((acknowledged | existing(self.keys)) - direct.keys(side))
+            self.checks.append(
+                {"check": title, "acknowledged": len(acknowledged), "lost": lost, "rows": None, "different": None}
+            )
+            say(json.dumps(self.checks[-1]))
+
+        self.play("Redis Cluster: install the copier", "cache", "--tags=redis_copier")
+        for number, playbook in enumerate(("phase1_prepare", "phase2_services", "phase3_cutover"), 1):
+            self.play(f"Redis Cluster: phase {number}", f"migrate/{playbook}")
+        check("Redis Cluster, after the cutover", "new")
+        self.play("Redis Cluster: full rollback", "migrate/rollback", "--extra-vars=migration_back_to=0")
+        check("Redis Cluster, after the rollback", "old")
+
     def errors(self) -> list[tuple[str, int, str]]:
-        found = Counter[tuple[str, str]]()
-        for store, writer in self.writers.items():
-            for text, count in writer.errors.items():
-                found[STORES[store], text.removeprefix("ConnectionError: ")] += count
-        return sorted((store, count, text) for (store, text), count in found.items())
+        return sorted(
+            (COLUMNS[store], count, text) for store, each in self.writers.items() for text, count in each.errors.items()
+        )
 
 
 def page(run: dict[str, Any]) -> str:
-    steps = [[each["step"], each["seconds"], *map(each["longest_write"].get, STORES)] for each in run["steps"]]
+    steps = [[each["step"], each["seconds"], *map(each["longest_write"].get, COLUMNS)] for each in run["steps"]]
     return paragraphs(
         table(["Part", "Duration (min)"], run["minutes"].items()),
-        table(["Step", "Duration (s)", *(f"{name} (s)" for name in STORES.values())], steps),
+        table(["Step", "Duration (s)", *(f"{name} (s)" for name in COLUMNS.values())], steps),
         table(
             ["Check", "Acknowledged writes", "Lost", "Rows in `pg_dump`", "Rows that differ between the sides"],
             [list(each.values()) for each in run["checks"]],
@@ -129,7 +157,9 @@ def page(run: dict[str, Any]) -> str:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.parse_args()
+    parser.add_argument("--rows", type=int, default=100_000, help="existing rows (default: %(default)s)")
+    parser.add_argument("--keys", type=int, default=20_000, help="existing Redis keys (default: %(default)s)")
+    given = parser.parse_args()
     hosts = Hosts()
     if OLD not in hosts.addresses or not hosts.settings.installed:
         parser.error("the lab has no old Compose host. Run `make lab-down migration-demo`")
@@ -138,10 +168,12 @@ def main() -> None:
     lab = json.loads((hosts.settings.directory / "timings.json").read_text(encoding="utf-8"))["total_seconds"]
     say("start the old platform")
     began = time.monotonic()
-    company.start(ROWS, KEYS)
+    company.start(given.rows, given.keys)
     started = time.monotonic()
-    demo = Demo(company)
+    demo = Demo(company, given.rows, given.keys)
     demo.run()
+    if REDIS_HOSTS.keys() <= hosts.addresses.keys():
+        demo.move_into_redis_cluster()
     parts = {"make lab": lab, "start the old platform": started - began, "migration": time.monotonic() - started}
     minutes = {name: round(seconds / 60, 1) for name, seconds in {**parts, "total": sum(parts.values())}.items()}
     run = {"minutes": minutes, "steps": demo.steps, "checks": demo.checks, "errors": demo.errors()}

@@ -8,8 +8,11 @@ import shlex
 import subprocess
 from collections import Counter
 
+from redis import Redis, RedisCluster
+
 from benchmarks.common.hosts import Hosts
 from benchmarks.common.report import LOGS, ROOT
+from benchmarks.migration_compose.writers import DirectRedis
 from lab import compose_platform, converge
 from lab.console import Console
 from plugins.module_utils.builds import catalog
@@ -23,18 +26,20 @@ IMAGES = {
     "rabbitmq:3.10-management": "rabbitmq-server",
     "nginx:1.22": "nginx",
 }
+FILL = "for n = 1, ARGV[1] do redis.call('SET', 'old-' .. n, n) end"
 REPORTS = "CREATE TABLE daily (day date PRIMARY KEY, orders int);"
 
 
 class Company:
     def __init__(self, hosts: Hosts) -> None:
         self.hosts, self.settings = hosts, hosts.settings
+        self.legacy = "legacy.yml"
 
     def play(self, log_name: str, playbook: str, *options: str, refusal: str = "") -> None:
         """With `refusal`, the playbook must fail with that text."""
         log = LOGS / f"migration-compose-{log_name}.log"
         LOGS.mkdir(parents=True, exist_ok=True)
-        inventories = (f"--inventory={each}" for each in (self.settings.inventory, SOURCE / "legacy.yml"))
+        inventories = (f"--inventory={each}" for each in (self.settings.inventory, SOURCE / self.legacy))
         with log.open("w", encoding="utf-8") as output:
             done = subprocess.run(
                 ["ansible-playbook", *inventories, playbook, *options],
@@ -74,7 +79,25 @@ class Company:
         self.sql(
             "old", "reports", "INSERT INTO daily SELECT date '2020-01-01' + n, n FROM generate_series(1, 1000) AS n;"
         )
-        self.redis("old", "EVAL", f"for n = 1, {keys} do redis.call('SET', 'old-' .. n, n) end", "0")
+        self.redis("old", "EVAL", FILL, "0", str(keys))
+
+    def start_second_redis(self, keys: int) -> DirectRedis:
+        """Starts the source of legacy_redis.yml, and connects to both sides."""
+        server = "docker run --detach --name carts --publish 6380:6379 --volume /data redis:7.0 redis-server"
+        password = self.hosts.run(OLD, '. /srv/project/.env; printf %s "$PASSWORD"')
+        self.hosts.run(OLD, f". /srv/project/.env; {server} --requirepass $PASSWORD")
+        self.hosts.run(OLD, "timeout 30 sh -c 'until docker exec carts redis-cli ping; do sleep 1; done'")
+        old = Redis(self.hosts.addresses[OLD], 6380, password=password, decode_responses=True)
+        old.eval(FILL, 0, keys)
+        new = RedisCluster(
+            self.hosts.addresses["redis-4"],
+            username="carts",
+            password=password,
+            decode_responses=True,
+            ssl=True,
+            ssl_ca_certs=str(self.settings.state / "pki/ca.crt"),
+        )
+        return DirectRedis({"old": (old, ""), "new": (new, "carts:")})
 
     def leader(self) -> str:
         query = "runuser -u postgres -- psql -Atc 'SELECT pg_is_in_recovery()' | grep -qx f"

@@ -1,4 +1,4 @@
-"""Simulates the old platform on loopback: common/plain_setup.py with one RabbitMQ, one Redis and one model server."""
+"""Simulates the old platform on loopback: plain_setup.py with one RabbitMQ, one Redis and one model server."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from tests.integration.ports import free_ports
 from tests.tools import runtime
 
 LOG = LOGS / "old_platform.log"
-APP = "benchmarks.common.plain_setup"
+APP = "benchmarks.old_vs_new.plain_setup"
 PARTS = ("broker", "redis", "model", "workers", "api")
 
 

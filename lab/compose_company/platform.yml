@@ -21,6 +21,11 @@ patroni_databases:
   - {name: application, owner: application, extensions: [pg_stat_statements]}
   - {name: reports, owner: reporter}
 
+# The client of the second Redis, in legacy_redis.yml.
+redis_users:
+  - {name: application, password: "{{ redis_application_password }}", keys: ["*"], channels: ["*"]}
+  - {name: carts, password: "{{ company_password }}", keys: ["carts:*"]}
+
 firewall_data_clients: ["{{ company_old_address }}"]
 haproxy_proxies: ["{{ company_old_address }}"]
 rabbitmq_plugins: [rabbitmq_management, rabbitmq_prometheus, rabbitmq_consistent_hash_exchange, rabbitmq_shovel, rabbitmq_shovel_management]

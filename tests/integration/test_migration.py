@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -75,12 +76,22 @@ class Move:
         for name, content in (("platform", platform), ("legacy", legacy)):
             (directory / f"{name}.json").write_text(json.dumps(content))
 
-    def run(self, playbook: str, *options: str, **variables: object) -> tuple[int, str]:
+    def arguments(self, playbook: str, *options: str, **variables: object) -> list[str]:
         inventories = [f"--inventory={self.directory / name}.json" for name in ("platform", "legacy")]
         given = json.dumps({"migration_operator": "first", **variables})
-        done = run_ansible(
-            "ansible-playbook", *inventories, f"--extra-vars={given}", *options, f"playbooks/migrate/{playbook}.yml"
-        )
+        return [*inventories, f"--extra-vars={given}", *options, f"playbooks/migrate/{playbook}.yml"]
+
+    def kill(self, playbook: str, step: str) -> None:
+        """Kills a run when it has recorded the step's start."""
+        command = [Path(sys.executable).with_name("ansible-playbook"), *self.arguments(playbook)]
+        environment = os.environ | {"ANSIBLE_DISPLAY_SKIPPED_HOSTS": "1", "PYTHONUNBUFFERED": "1"}
+        pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+        with subprocess.Popen(command, cwd=ROOT, env=environment, text=True, **pipes) as run:
+            assert any(f"Run step {step}" in line for line in run.stdout)
+            run.kill()
+
+    def run(self, playbook: str, *options: str, **variables: object) -> tuple[int, str]:
+        done = run_ansible("ansible-playbook", *self.arguments(playbook, *options, **variables))
         assert "unused-here" not in done.stdout
         assert "unused-there" not in done.stdout
         return done.returncode, done.stdout + done.stderr
@@ -199,8 +210,12 @@ def test_a_company_moves_over_and_back_while_clients_write(move: Move) -> None:
         )
         assert databases.ask(databases.old, "SELECT count(*) FROM pg_publication") == [(0,)]
         databases.ask(databases.old, "DROP DATABASE kong")
+        move.kill("phase1_prepare", "postgresql.copy")
+        code, said = move.run("phase1_prepare", migration_operator="second")
+        assert code != 0
+        assert "migration_take_over" in said, said[-4000:]
         for playbook in ("phase1_prepare", "phase2_services", "phase3_cutover"):
-            code, said = move.run(playbook)
+            code, said = move.run(playbook, migration_take_over=playbook == "phase1_prepare")
             assert code == 0, said[-4000:]
             eventually(lambda: move.stalled() == "", 30)
         for side in (databases.old, databases.new):
