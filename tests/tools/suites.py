@@ -186,6 +186,7 @@ SUITES = {
         (*HOSTS, stages.WITH_ITS_BROKER, stages.STOPS_MEMBERS),
         SEPARATE_HOSTS,
         topology,
+        (*dependencies.LAB, "chromium"),
     ),
     "topology-faults": Suite(
         "The same 19 hosts: killed leaders, restores, reboots and the scaling of Redis",
