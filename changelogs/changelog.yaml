@@ -54,7 +54,7 @@ releases:
         - The playbook ``rolling_restart`` works if no application uses PostgreSQL.
         - A Redis password rotation and a migration's switchover cannot run at the same time.
         - A drain or a replacement stops if the other Sentinels of an application's Redis disagree about the master.
-        - RabbitMQ's restores work with short-lived queues and operator policies.
+        - RabbitMQ's restores work with short-lived queues, operator policies, and virtual hosts that ``rabbitmqctl`` created or limited.
         - The roles ``haproxy``, ``kong`` and ``envoy_gateway`` print configuration diffs only with ``--diff``.
         - base - the role no longer overrides Redis's ``vm.overcommit_memory``.
         - consul - ``.consul`` resolves on Debian 12's cloud images, and when systemd-resolved has a global DNS server.

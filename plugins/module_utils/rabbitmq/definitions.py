@@ -133,10 +133,16 @@ def lasting(wanted: Mapping, live: Mapping) -> dict:
     }
 
 
+def _vhost_settings(vhost: Mapping) -> dict:
+    """Limits are compared as parameters. RabbitMQ 3.10 exports missing tags as "" before an import, and as [] after it."""
+    settings = {**(vhost.get("metadata") or {}), **vhost}
+    return {key: value or None for key, value in settings.items() if key not in ("metadata", "limits")}
+
+
 def says_the_same(kind: str, live: Mapping, wanted: Mapping) -> bool:
-    """As far as both say it: a newer RabbitMQ exports more of the same object, such as a virtual host's default queue type."""
+    """Compares the keys that both objects have, because newer RabbitMQ versions export more keys."""
     if kind == "vhosts":
-        live, wanted = ({**(each.get("metadata") or {}), **each, "metadata": None} for each in (live, wanted))
+        live, wanted = _vhost_settings(live), _vhost_settings(wanted)
     return all(live[key] == wanted[key] for key in live.keys() & wanted.keys())
 
 

@@ -150,3 +150,13 @@ def test_an_exported_operator_policy_becomes_importable(tmp_path: Path) -> None:
     (tmp_path / "backup.json").write_text(json.dumps({**LIVE, "parameters": [exported]}))
     (parameter,) = rabbitmq_definitions.read(None, str(tmp_path / "backup.json"))["parameters"]
     assert parameter["value"] == {"pattern": "^q", "definition": {"max-length": 5}}
+
+
+@pytest.mark.parametrize(
+    ("tags", "limits", "overwritten"), [([], [], []), ([], [["max-queues", 5]], []), (["a"], [], ["vhost shop"])]
+)
+def test_a_virtual_host_differs_only_in_what_an_import_sets(tags, limits, overwritten):
+    """The backup is RabbitMQ 3.10's export after `rabbitmqctl add_vhost`."""
+    backup = {"name": "shop", "limits": [], "metadata": {"description": "", "tags": ""}}
+    live = {"name": "shop", "limits": limits, "metadata": {"description": "", "tags": tags}}
+    assert compare({"vhosts": [live]}, {"vhosts": [backup]})["overwritten"] == overwritten
