@@ -1,10 +1,10 @@
 ---
-# Metrics, alerts, logs and traces. RabbitMQ gives Prometheus a service to discover.
+# Metrics, alerts, logs and traces. RabbitMQ gives Prometheus a service to discover, and like_server a data disk to measure.
 platforms:
   - name: molecule-monitoring-1
     groups: [prepare_base, prepare_pki, prepare_consul, monitoring, consul_servers, victoriametrics, tracing]
   - name: molecule-monitoring-2
-    groups: [prepare_base, prepare_pki, prepare_consul, prepare_rabbitmq, monitoring, rabbitmq, logs]
+    groups: [prepare_base, prepare_pki, prepare_consul, prepare_rabbitmq, monitoring, rabbitmq, logs, like_server]
 provisioner:
   env:
     MOLECULE_TESTS: exporter prometheus alertmanager victoriametrics victorialogs log_shipper jaeger otel_collector

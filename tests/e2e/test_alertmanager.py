@@ -100,7 +100,7 @@ def test_the_test_alert_reaches_the_receiver_unless_it_is_silenced(request, told
     finally:
         assert playbook(request, *silence, "-e", "silence_state=absent").returncode == 0
     assert silenced.returncode
-    assert "The test alert is silenced" in silenced.stdout
+    assert "The test alert is silenced" in silenced.stdout + silenced.stderr
     sent = playbook(request, "test_alert")
     assert "The test alert was accepted by: webhook." in sent.stdout, sent.stdout
     (notification,) = [

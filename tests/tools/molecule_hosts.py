@@ -136,7 +136,13 @@ def parse_hosts(platforms: str, debian: str) -> list[Host]:
     if debian not in RELEASES:
         raise LabError(f"DEBIAN={debian} is not supported.", f"Use {' or '.join(RELEASES)}.")
     hosts = [
-        Host(platform["name"], index, tuple(platform.get("groups", ())), RELEASES[debian])
+        Host(
+            platform["name"],
+            index,
+            tuple(platform.get("groups", ())),
+            RELEASES[debian],
+            like_server="like_server" in platform.get("groups", ()),
+        )
         for index, platform in enumerate(json.loads(platforms), FIRST_INDEX)
     ]
     for host in hosts:
