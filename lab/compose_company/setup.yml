@@ -2,6 +2,7 @@
 # Installs Docker on the old host. benchmarks/migration_compose then loads the images and starts the project.
 - name: Prepare the old Docker Compose host
   hosts: old-1
+  become: true
   gather_facts: false
   tasks:
     - name: Use the lab's package mirror
