@@ -17,7 +17,7 @@ migration-demo migration-demo-large: override SIZE = small
 migration-demo: lab ## Migrate a Docker Compose host to a new three-host lab, roll back, and migrate again, while clients write
 	@$(BIN)/python -m benchmarks migration_compose
 migration-demo-large: export LAB_COMPOSE_PLATFORM = redis-cluster
-migration-demo-large: lab ## The same with 2 million rows and 500,000 keys, and a second migration into a Redis Cluster
+migration-demo-large: lab ## Migrate 2 million rows and 500,000 keys and roll back, also with a Redis Cluster, while clients write
 	@$(BIN)/python -m benchmarks migration_compose --rows 2000000 --keys 500000
 lab-hosts: $(VENV_STAMP) ## Start the lab's hosts and package mirror without installing the platform (HOSTS=)
 	@$(LAB) hosts

@@ -1,7 +1,7 @@
 """Migrate a Docker Compose host to the three-host lab, roll back, and migrate again through finish.yml, while clients write.
 
 `make migration-demo` creates the lab and runs this. The migration is finished afterwards, so another run needs `make lab-down` first.
-`make migration-demo-large` uses more data, and then migrates a second Redis into a Redis Cluster and back.
+`make migration-demo-large` uses more data. After the rollback, it instead migrates another Redis into a Redis Cluster and back.
 """
 
 from __future__ import annotations
@@ -82,7 +82,7 @@ class Demo:
         say(json.dumps(self.checks[-1]))
         self.running.set()
 
-    def run(self) -> None:
+    def migrate_and_roll_back(self) -> None:
         self.running.set()
         for store in ("rows", "keys", "messages"):
             self.writers[store].start()
@@ -96,6 +96,8 @@ class Demo:
         self.check("after the cutover", "new")
         self.play("rollback to phase 1", "migrate/rollback", "--extra-vars=migration_back_to=1")
         self.check("after the rollback", "old")
+
+    def migrate_and_finish(self) -> None:
         with socket.create_connection((self.api.host, 80)):  # Docker forwards it past the migration proxy
             self.play("phase 2 again", "migrate/phase2_services")
             impatient = '--extra-vars={"migration_gateway_drain_seconds": 2}'
@@ -116,7 +118,8 @@ class Demo:
     def move_into_redis_cluster(self) -> None:
         direct = self.company.start_second_redis(self.keys)
         self.company.legacy = "legacy_redis.yml"
-        self.writers["carts"] = writer = Writer(direct.write, "carts", self.running)
+        self.writers["carts"] = writer = Writer(direct.write, "carts", threading.Event())
+        writer.running.set()
         writer.start()
 
         def check(title: str, side: str) -> None:
@@ -171,9 +174,13 @@ def main() -> None:
     company.start(given.rows, given.keys)
     started = time.monotonic()
     demo = Demo(company, given.rows, given.keys)
-    demo.run()
+    demo.migrate_and_roll_back()
     if REDIS_HOSTS.keys() <= hosts.addresses.keys():
+        demo.running.clear()
+        demo.play("full rollback", "migrate/rollback", "--extra-vars=migration_back_to=0")
         demo.move_into_redis_cluster()
+    else:
+        demo.migrate_and_finish()
     parts = {"make lab": lab, "start the old platform": started - began, "migration": time.monotonic() - started}
     minutes = {name: round(seconds / 60, 1) for name, seconds in {**parts, "total": sum(parts.values())}.items()}
     run = {"minutes": minutes, "steps": demo.steps, "checks": demo.checks, "errors": demo.errors()}
