@@ -94,7 +94,7 @@ def offered(root: Path) -> Interface:
     for path in [root / "Makefile", *root.glob("*/*.mk")]:
         for target in re.findall(r"^([a-z-]+):.*## ", path.read_text(encoding="utf-8"), re.M):
             found[f"make {target}"] = None
-    for path in root.glob("inventories/*/*.yml"):
+    for path in (*root.glob("inventories/*/*.yml"), *root.glob("examples/inventory/*.yml")):
         found.update(
             {f"group {name}": None for name in (parsed(path.read_text(encoding="utf-8"))["all"].get("children") or {})}
         )

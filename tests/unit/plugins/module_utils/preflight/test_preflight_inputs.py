@@ -15,7 +15,7 @@ from ansible.template import Templar, trust_as_template
 from ansible_collections.sutazai.platform.plugins.action.preflight_inventory import Collector
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight.passwords import unreadable
 
-from lab.variables import SECRETS
+from lab.variables import new_secrets
 from tests.unit.plugins.module_utils.preflight.test_preflight_messages import (
     ROOT,
     SECRET_NAMES,
@@ -245,9 +245,12 @@ def test_passwords_of_every_printable_character(tmp_path):
 
 
 def test_the_odd_passwords_that_the_lab_can_be_run_with(tmp_path):
-    """tests/e2e/odd_passwords.yml has all that `make lab` would make, but for Consul's tokens and keys."""
+    """tests/e2e/odd_passwords.yml has the passwords of all servers that the lab can run, but no tokens or keys."""
     given = yaml.safe_load((ROOT / "tests/e2e/odd_passwords.yml").read_text(encoding="utf-8"))
-    assert set(SECRETS) - set(given) == {"platform_consul_management_token", "consul_gossip_key"}
+    assert set(new_secrets()) - set(given) == {
+        *("platform_consul_management_token", "consul_gossip_key", "platform_identity_keys"),
+        *("gateway_api_key", "prometheus_probe_key", "grafana_admin_password", "qdrant_password"),
+    }
     assert all(set(value) >= set("'\"%#$\\ ") for value in given.values())
     assert [name for name, value in given.items() if unreadable(name, value)] == []
     # Umlauts wherever preflight would take one.
