@@ -68,7 +68,7 @@ def ensure_inventory(console: Console, settings: Settings) -> None:
             variables.add_consumers(settings.inventory / "group_vars" / "gateways.yml")
             if settings.applications:
                 applications.add(console, settings, HOSTS["small"])
-            if settings.compose_platform:
+            if settings.compose_platform != "0":
                 compose_platform.add(settings, HOSTS["small"])
         console.note(f"new_inventory wrote {settings.inventory.relative_to(settings.checkout)}")
     listed, containers, *_ = settings.host_files

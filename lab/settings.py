@@ -43,7 +43,7 @@ class Settings:
     wait: bool = False
     applications: bool = False
     bucket: bool = False
-    compose_platform: str = ""
+    compose_platform: str = "0"
     secrets: str = ""
     size: str = ""  # empty until lab.combined.sized has chosen one
 
@@ -182,6 +182,6 @@ def load(checkout: Path, environment: Mapping[str, str] = os.environ) -> Setting
         purge=environment.get("PURGE", "") not in ("", "0"),
         applications=environment.get("LAB_APPLICATIONS", "") not in ("", "0"),
         bucket=environment.get("LAB_BUCKET", "") not in ("", "0"),
-        compose_platform=environment.get("LAB_COMPOSE_PLATFORM", "").removeprefix("0"),
+        compose_platform=_choice(environment, "LAB_COMPOSE_PLATFORM", "0", ("0", "1", "redis-cluster")),
         wait=environment.get("LAB_WAIT", "") not in ("", "0"),
     )
