@@ -146,7 +146,7 @@ def hosts_up(console: Console, settings: Settings, command: str) -> list[Host]:
     everyone = inventory.load(*settings.host_files)
     hosts = inventory.select(everyone, settings.hosts)
     known = builds.load() if command == "fresh" else builds.keeping(builds.load(), versions_in_use(settings))
-    models = installed.models() if settings.installed else builds.models()
+    models = installed.models()
     artifacts = builds.choose(
         [*known, *builds.model_files(models)],
         settings.consul_versions,

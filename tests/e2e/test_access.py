@@ -65,14 +65,15 @@ def test_a_consumer_cannot_read_another_tenant(edges, headers):
 
 def test_a_request_that_bypasses_the_load_balancers_gets_401(edges, platform):
     """From a platform host, which the firewall admits, and with everything that the gateway used to trust."""
-    node = platform.group("gateways")[0]
-    published = node.run(
+    gateway, fabio, agents = (platform.group(name)[0] for name in ("gateways", "fabio", "agents"))
+    published = agents.run(
         "docker ps --filter label=sutazai.service=ai-agent --quiet | head -1 | xargs -I@ docker port @ 8080"
     )
     digest = hashlib.sha256(edges["alpha"].key.encode()).hexdigest()
     headers = f"X-Key-Digest: {digest}\nX-Consumer-Custom-ID: alpha;{ALPHA}\n"
     agent = f"http://127.0.0.1:{published.split()[0].rpartition(':')[2]}"
-    for base in (f"https://{node.address}:8443", f"https://{node.address}:9999", agent):
+    layers = ((gateway, f"https://{gateway.address}:8443"), (fabio, f"https://{fabio.address}:9999"), (agents, agent))
+    for node, base in layers:
         url = shlex.quote(f"{base}/v1/history?tenant_id={ALPHA}")
         assert node.run(f"curl -sk -o /dev/null -w '%{{http_code}}' --header @- {url}", headers) == "401", base
 
