@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from sutazai_runtime.redis_copier import switching
-from sutazai_runtime.redis_copier.comparing import differences
+from sutazai_runtime.redis_copier.comparing import compare, differences
 from sutazai_runtime.redis_copier.copying import Copier
 from sutazai_runtime.redis_copier.links import socket_connector
 from sutazai_runtime.redis_copier.sides import Answers, Ask, Prefixes, Server, slot_of
@@ -115,6 +115,21 @@ def test_each_type_arrives_without_dump_and_differences_are_named(sides: tuple[S
     for _, change in KEYS.values():
         source.call(*change)
     assert differences(source, target, names, LARGE_BYTES) == dict.fromkeys(names, "value")
+
+
+def test_a_comparison_counts_each_key_of_either_side_once(sides: tuple[Server, Server]) -> None:
+    source, target = sides
+    source.call("MSET", "same", 1, "changed", 1, "source", 1, "expiring", 1)
+    target.call("MSET", "same", 1, "changed", 2, "target", 1, "expiring", 1)
+    target.call("EXPIRE", "expiring", 600)
+    report = compare(source, target, LARGE_BYTES, patience_seconds=0)
+    expected = {
+        b"db0:changed": "value",
+        b"db0:source": "missing",
+        b"db0:target": "left over",
+        b"db0:expiring": "expiry",
+    }
+    assert (report.compared, report.different) == (5, expected)
 
 
 def test_what_changes_last_is_there_at_the_end_of_the_pause(sides: tuple[Server, Server]) -> None:

@@ -166,7 +166,7 @@ class Report:
 
 
 def compare(source: Side, target: Side, large_bytes: int, share: float = 1.0, patience_seconds: float = 10) -> Report:
-    """All keys, or a random share of them. What differs is looked at again, as the copy may be on its way."""
+    """Compares all keys, or a random share. Keys that differ are compared again, because the copy may lag."""
     report = Report()
     doubtful: set[bytes] = set()
     for side in (source, target):
@@ -174,12 +174,9 @@ def compare(source: Side, target: Side, large_bytes: int, share: float = 1.0, pa
             chosen = names if share >= 1 else [name for name in names if random.random() < share]  # noqa: S311 a sample, not a secret
             for part in batches(dict.fromkeys(chosen)):
                 if side is target:
-                    # The others have been compared.
-                    part = [
-                        name
-                        for name, seen in look(source, part).items()
-                        if isinstance(seen, RedisError) or seen.kind == "none"
-                    ]
+                    # The keys that the source has were compared in the first pass.
+                    exists = source.send([Ask(name, (("EXISTS", Key(name)),)) for name in part])
+                    part = [name for name, response in zip(part, exists) if response != [1]]
                 report.compared += len(part)
                 doubtful |= differences(source, target, part, large_bytes).keys()
     deadline = time.monotonic() + patience_seconds
