@@ -34,7 +34,7 @@ def components_for(role: str | None, groups: Iterable[str] = ()) -> list[str]:
 
 
 def script(roles: Iterable[str], lines: int = 150) -> str:
-    """A POSIX shell script that prints what a person would look at first; bounded in time and in size."""
+    """A POSIX shell script that prints the status and the logs of the roles' services, within time and size limits."""
     units: list[str] = []
     logs: list[str] = []
     ask: list[str] = []
@@ -49,6 +49,7 @@ def script(roles: Iterable[str], lines: int = 150) -> str:
         "export LC_ALL=C.UTF-8 SYSTEMD_COLORS=0 SYSTEMD_PAGER=cat",
         'head_() { printf "\\n### %s\\n" "$1"; }',
         "head_ 'host'; uptime; cat /etc/debian_version; uname -r",
+        "head_ 'ten minutes ago'; date -d '-10 min' +%FT%T",
         "head_ 'failed units'; timeout 4 systemctl --failed --no-legend --plain",
         "head_ 'memory and disk'; free -m; df -hP -x tmpfs -x devtmpfs -x overlay 2>/dev/null; df -hP / ; df -iP /",
     ]
@@ -174,8 +175,13 @@ def sections(text):
     return {name: "\n".join(lines).strip() for name, lines in found.items() if "".join(lines).strip()}
 
 
-def log_sections(text):
-    """Only what was logged: journals, log files, and the kernel's warnings."""
-    return {
-        name: body for name, body in sections(text).items() if name.startswith(("journal ", "log ")) or name == "kernel"
-    }
+def log_sections(text: str) -> dict[str, str]:
+    """The journals, log files and kernel warnings. A journal's old lines are included only if a unit is not active."""
+    found = sections(text)
+    logs = {name: body for name, body in found.items() if name.startswith(("journal ", "log ")) or name == "kernel"}
+    for name, body in logs.items():
+        states = re.findall(r"^ActiveState=(\w+)", found.get(f"unit {name.removeprefix('journal ')}", ""), re.MULTILINE)
+        if set(states) == {"active"}:
+            entries = re.split(r"\n(?=\S)", body)  # each starts with its time, and its other lines are indented
+            logs[name] = "\n".join(entry for entry in entries if entry >= found.get("ten minutes ago", ""))
+    return logs

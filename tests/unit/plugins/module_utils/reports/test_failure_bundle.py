@@ -117,3 +117,10 @@ def test_sections():
     text = "### host\nup\n\n### journal redis-server\nfatal: x\n### log /var/log/a\n\n### listening\nerror here too\n"
     assert sections(text)["host"] == "up"
     assert log_sections(text) == {"journal redis-server": "fatal: x"}
+
+
+@pytest.mark.parametrize("state", ["active", "failed"])
+def test_an_old_error_is_shown_only_if_the_unit_is_down(state):
+    old, new = "2026-01-01T09:35:00+01:00 a: fatal\n  error\n", "2026-01-01T09:59:00+01:00 a: timeout\n  denied"
+    text = f"### ten minutes ago\n2026-01-01T09:50:00\n### unit a\nActiveState={state}\n### journal a\n{old}{new}"
+    assert log_sections(text) == {"journal a": new if state == "active" else old + new}
