@@ -6,6 +6,7 @@ import secrets
 
 import pytest
 
+from tests.e2e.ledger import eventually
 from tests.e2e.traces import found, known_listeners, listeners, send
 
 pytestmark = [pytest.mark.hosts("tracing"), pytest.mark.unit("otel-collector")]
@@ -30,11 +31,17 @@ def test_agents_need_a_password_and_hosts_a_certificate(node):
     assert [span["operationName"] for span in found(node, trace)] == ["tried"]
 
 
+def is_on_disk(node, trace):
+    holds = f"import sys; print(bytes.fromhex('{trace}') in sys.stdin.buffer.read())"
+    return node.run(f'cat /var/lib/otelcol/*{node.address}-* | python3 -c "{holds}"').strip() == "True"
+
+
 def test_what_a_jaeger_misses_waits_on_disk(node):
     trace = secrets.token_hex(16)
     node.run("systemctl stop jaeger")
     try:
         assert send(node, 4318, trace) == "200"
+        eventually(lambda: is_on_disk(node, trace), "the span in the queue's file", 10)  # it is in memory for 50 ms
         node.run("systemctl kill --signal=KILL otel-collector")
     finally:
         node.run("systemctl start jaeger")

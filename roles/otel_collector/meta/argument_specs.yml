@@ -7,7 +7,7 @@ argument_specs:
         Installs the OpenTelemetry Collector, which receives traces from agents, workers and gateways over OTLP/HTTP at
         C(https://otel-collector.service.consul:4318/v1/traces), and exports them to every Jaeger host.
       - If a Jaeger host is unavailable, traces are queued on disk, so senders are not blocked. The queue survives a restart of the collector or the
-        host.
+        host. If the collector crashes, it loses the spans of the last 50 ms, which are not in the queue yet.
       - The collector listens only on C(127.0.0.1), behind an authenticating proxy (the C(guard) role).
     options: &options
       otel_collector_version:
