@@ -121,7 +121,10 @@ def upgrade(lab: settings.Settings) -> None:
 
 @pytest.mark.parametrize("release", RELEASES)
 def test_an_upgrade_from_the_released_commit_fails_no_request(lab, release):
-    make(lab, "lab")
+    try:
+        make(lab, "lab")
+    except subprocess.CalledProcessError:  # f2d8f8c fails if pgBackRest holds its lock while the stanza is created
+        make(lab, "lab")
     before = docker_start_times(lab)
     with clients(lab) as ledger:
         backlog = Backlog(ledger.edge)
