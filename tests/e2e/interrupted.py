@@ -1,105 +1,83 @@
-"""Interrupt the playbooks of the request path with Ctrl-C, and check that the next run completes the installation.
+"""Kills each layer's installation, interrupts it with Ctrl-C, and checks that the next run completes it.
 
-The hosts need the four clusters, but nothing of the request path:
-
-    LAB_MORE_HOSTS=tests/e2e/platform_hosts.yml,tests/e2e/registry_hosts.yml make lab-hosts
-    .venv/bin/ansible-playbook -i .lab/inventory playbooks/{base,discovery,messaging,cache,database}.yml
+It needs new hosts: LAB_MORE_HOSTS=tests/e2e/platform_hosts.yml,tests/e2e/registry_hosts.yml make lab-hosts
 """
 
 from __future__ import annotations
 
 import argparse
+import contextlib
 import os
 import random
-import re
 import signal
 import subprocess
 import sys
 import time
 
 from benchmarks.common.report import ROOT, say
+from lab import converge
 from tests.tools import e2e
 
-# The registry is on two of these hosts.
-INVENTORIES = ("-i", "tests/e2e/platform_hosts.yml", "-i", "tests/e2e/registry_hosts.yml")
-PLAYBOOKS = ("registry", "agents", "workers", "fabio", "gateway")
+#: Each layer is killed after at most this many tasks have changed a host.
+LAYERS = {"base": 10, "discovery": 10, "messaging": 7, "cache": 8, "database": 14}
+LAYERS |= dict.fromkeys(("registry", "agents", "workers", "fabio", "gateway"), 4)
 
 
-def tasks_of(process: subprocess.Popen[str], wanted: int) -> list[str]:
-    """The names of the tasks that were begun, until there are so many or the run has ended."""
-    begun: list[str] = []
-    for line in process.stdout or ():
-        begun += re.findall(r"^(?:TASK|RUNNING HANDLER) \[(.*?)\]", line)
-        if len(begun) >= wanted:
-            break
-    return begun
+def send(controller: int, how: signal.Signals) -> None:
+    """Ansible's workers have their own process groups. The controller forwards SIGINT to them, but cannot forward SIGKILL."""
+    workers = subprocess.run(["pgrep", "-P", str(controller)], capture_output=True, check=False).stdout.split()
+    for group in (controller, *(workers if how == signal.SIGKILL else ())):
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(int(group), how)
 
 
-def interrupt(playbook: str, wanted: int, seconds: float) -> dict:
-    """Presses Ctrl-C some seconds into the task of this number."""
-    command = ["ansible-playbook", "-i", "inventories/lab", *INVENTORIES, playbook]
+def interrupt(playbook: str, how: signal.Signals, changes: int, seconds: float) -> bool:
+    """Sends the signal some seconds after so many tasks have changed a host. Returns False if the run ends earlier."""
+    lines: list[str] = []
+    changed, task = set(), ""
     with subprocess.Popen(
-        command,
+        converge.command(e2e.lab(), playbook),
         cwd=ROOT,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
         start_new_session=True,
-        env={**os.environ, "ANSIBLE_DISPLAY_SKIPPED_HOSTS": "1"},
     ) as process:
-        begun = tasks_of(process, wanted)
-        time.sleep(seconds)
-        interrupted = process.poll() is None
-        if interrupted:
-            os.killpg(process.pid, signal.SIGINT)
-        rest = process.communicate()[0]
-    return {
-        "task": begun[-1] if begun else "",
-        "number": len(begun),
-        "interrupted": interrupted,
-        "code": process.returncode,
-        "trace": "Traceback" in rest,
-    }
-
-
-def finish(playbook: str) -> dict:
-    """To its end, and once more."""
-    rounds = []
-    for _number in range(2):
-        played = e2e.site(*INVENTORIES, playbook=playbook)
-        if played.code != 0:
-            sys.exit(
-                f"{playbook} failed with exit code {played.code} in the run after the interruption. See the output above."
-            )
-        rounds.append({"seconds": round(played.seconds), "changed": sum(played.changes.values())})
-    return {"next_run": rounds[0], "run_after_that": rounds[1]}
+        for line in process.stdout or ():
+            lines.append(line)
+            if heading := e2e.HEADING.match(line):
+                task = heading[1]
+            elif line.startswith("changed:"):
+                changed.add(task)
+            if len(changed) == changes:
+                time.sleep(seconds)
+                if process.poll() is None:
+                    send(process.pid, how)
+                    process.wait(timeout=120)
+                    say(f"{playbook}: {how.name} {seconds:.1f} s after a change by '{task}'")
+                    return True
+    if process.returncode:
+        sys.exit(f"{''.join(lines[-80:])}\n{playbook} failed with exit code {process.returncode}.")
+    return False
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument(
-        "playbooks", nargs="*", default=PLAYBOOKS, metavar="PLAYBOOK", help=f"default: {', '.join(PLAYBOOKS)}"
-    )
-    parser.add_argument("--times", type=int, default=2, help="interruptions per playbook")
+    parser.add_argument("layers", nargs="*", default=LAYERS, metavar="LAYER", help=f"default: {', '.join(LAYERS)}")
     parser.add_argument("--seed", type=int, default=1, help="seed for the random choice of tasks")
-    parser.add_argument("--latest", type=int, default=60, help="interrupt no later than in the task with this number")
     arguments = parser.parse_args()
     os.environ["PATH"] = f"{ROOT / '.venv/bin'}:{os.environ['PATH']}"
     chosen = random.Random(arguments.seed)
-    result: dict[str, dict] = {}
-    for name in arguments.playbooks:
-        playbook = f"playbooks/{name}.yml"
-        interrupts = []
-        for _number in range(arguments.times):
-            interrupts.append(interrupt(playbook, chosen.randint(2, arguments.latest), chosen.uniform(0, 3)))
-            say(f"{name}: {interrupts[-1]}")
-        result[name] = {"interrupts": interrupts, **finish(playbook)}
-        say(f"{name}: {result[name]}")
-    repeated = {
-        name: kept["run_after_that"]["changed"] for name, kept in result.items() if kept["run_after_that"]["changed"]
-    }
-    if repeated:
-        sys.exit(f"These playbooks were not idempotent after the recovery run (changed tasks): {repeated}")
+    for layer in arguments.layers:
+        playbook = f"playbooks/{layer}.yml"
+        if not interrupt(playbook, signal.SIGKILL, chosen.randint(1, LAYERS[layer]), chosen.uniform(0, 3)):
+            sys.exit(f"{playbook} ended before it was killed. Use new hosts.")
+        interrupt(playbook, signal.SIGINT, chosen.randint(1, 4), chosen.uniform(0, 3))
+        if e2e.site(playbook=playbook, environment=e2e.as_converged()).code:
+            sys.exit(f"{playbook} failed in the run after the interruptions. See the output above.")
+        again = e2e.site(playbook=playbook, environment=e2e.as_converged())
+        if problems := again.problems(f"the next run of {playbook}", "changed"):
+            sys.exit("\n".join(problems))
 
 
 if __name__ == "__main__":

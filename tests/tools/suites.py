@@ -40,8 +40,8 @@ def named_files(*names: str) -> list[Step]:
     return [on_lab(name.replace("_", " "), "-s", f"tests/e2e/{name}.py") for name in names]
 
 
-def program(name: str, *arguments: str) -> Step:
-    return Step(" ".join((name, *arguments)), [PYTHON, "-m", f"tests.e2e.{name}", *arguments], show=True)
+def program(name: str) -> Step:
+    return Step(name, [PYTHON, "-m", f"tests.e2e.{name}"], show=True)
 
 
 def play(name: str, *arguments: str, needs: Sequence[str] = ()) -> Step:
@@ -76,20 +76,12 @@ def topology_faults() -> list[Step]:
 
 
 def interruptions() -> list[Step]:
-    inventory = "--inventory=.lab/inventory"
-    layers = [f"playbooks/{name}.yml" for name in ("base", "discovery", "messaging", "cache", "database")]
-    return [
-        *with_environment(
-            {"SIZE": "full", "LAB_MORE_HOSTS": "tests/e2e/platform_hosts.yml,tests/e2e/registry_hosts.yml"},
-            NEW_HOSTS,
-            play("install the clusters", inventory, *layers, needs=[NEW_HOSTS.name]),
-            program("interrupted"),
-            play("a backup host is lost", inventory, "tests/e2e/backup_host_dies.yml", needs=["install the clusters"]),
-        ),
-        *with_environment(
-            {"SIZE": "full", "LAB_MORE_HOSTS": ""}, program("installation", "killed"), program("installation", "airgap")
-        ),
-    ]
+    return with_environment(
+        {"SIZE": "full", "LAB_MORE_HOSTS": "tests/e2e/platform_hosts.yml,tests/e2e/registry_hosts.yml"},
+        NEW_HOSTS,
+        program("interrupted"),
+        play("a backup host is lost", "-i", ".lab/inventory", "tests/e2e/backup_host_dies.yml", needs=["interrupted"]),
+    )
 
 
 #: In running order. Among the suites that share a lab, those that change the lab most come last.
@@ -218,10 +210,16 @@ SUITES = {
         lambda: [pytest("from the released commit", "-s", "tests/e2e/upgrade.py", show=True)],
     ),
     "interruptions": Suite(
-        "Separate hosts: installations that are interrupted, killed or offline, and a lost backup host",
+        "27 hosts: each layer's installation is killed, interrupted and resumed; then a backup host is lost",
         PLATFORM,
         [REMOVE_LAB],
         interruptions,
+    ),
+    "offline": Suite(
+        "Separate hosts: the four clusters are installed from a bundle, without a network",
+        HOSTS,
+        [REMOVE_LAB],
+        lambda: with_environment({"SIZE": "full", "LAB_MORE_HOSTS": ""}, program("airgap")),
     ),
     "vm": Suite(
         "One emulated machine: kernel settings, time, AppArmor, the firewall, the watchdog, a reboot and a power cut",

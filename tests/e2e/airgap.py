@@ -1,16 +1,10 @@
-"""Check that the four clusters install without a network, and that a killed installation can be resumed.
-
-Each command removes the existing lab.
-"""
+"""Checks that the four clusters install without a network. It removes the existing lab."""
 
 from __future__ import annotations
 
-import argparse
 import contextlib
 import os
-import random
 import re
-import signal
 import subprocess
 import sys
 import time
@@ -51,40 +45,6 @@ def install(*arguments: str) -> None:
     say(f"site.yml took {first.seconds:.0f} s, and then {second.seconds:.0f} s without a change")
 
 
-def killed(arguments: argparse.Namespace) -> None:
-    """Kill site.yml in a random task on new hosts, then run it again and verify every cluster."""
-    chosen = random.Random(arguments.seed)
-    for number in range(arguments.rounds):
-        make("lab-down")
-        make("lab-hosts")
-        # A task, not a moment: how far a run has come after some seconds is the machine's business.
-        wanted = chosen.randint(arguments.earliest, arguments.latest)
-        LOGS.mkdir(parents=True, exist_ok=True)
-        tasks: list[str] = []
-        with (LOGS / f"killed-{number}.log").open("w", encoding="utf-8") as log:
-            process = subprocess.Popen(
-                ["ansible-playbook", "-i", "inventories/lab", "site.yml"],
-                cwd=ROOT,
-                stdout=subprocess.PIPE,
-                stderr=subprocess.STDOUT,
-                text=True,
-                start_new_session=True,
-                env={**os.environ, "ANSIBLE_DISPLAY_SKIPPED_HOSTS": "1"},
-            )
-            for line in process.stdout or ():
-                log.write(line)
-                tasks += re.findall(r"^TASK \[(.*?)\]", line)
-                if len(tasks) >= wanted:
-                    break
-            if process.poll() is None:
-                # Somewhere in the task's first seconds, when its hosts are at work.
-                time.sleep(chosen.uniform(0, 3))
-                os.killpg(process.pid, signal.SIGKILL)
-            process.wait()
-        say(f"round {number + 1}: killed in task {len(tasks)}, «{tasks[-1] if tasks else 'none'}»; running again")
-        install()
-
-
 @contextlib.contextmanager
 def network_cut(lab: settings.Settings) -> Iterator[None]:
     """The lab's mirror stopped, and nothing forwarded from the hosts to beyond the lab."""
@@ -99,8 +59,9 @@ def network_cut(lab: settings.Settings) -> Iterator[None]:
         subprocess.run(["docker", "start", mirror_container], check=True, stdout=subprocess.DEVNULL)
 
 
-def airgap(_arguments: argparse.Namespace) -> None:
+def main() -> None:
     """Build an offline bundle, then run site.yml twice on new hosts without network access."""
+    os.environ["PATH"] = f"{ROOT / '.venv/bin'}:{os.environ['PATH']}"
     make("lab-down")
     make("lab-hosts")
     lab = settings.load(ROOT)
@@ -129,22 +90,6 @@ def airgap(_arguments: argparse.Namespace) -> None:
         if reached.returncode == 0:
             sys.exit("The hosts still have network access: apt-get update succeeded on client-1.")
         install(*from_bundle)
-
-
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    commands = parser.add_subparsers(required=True)
-    for function in (airgap, killed):
-        command = commands.add_parser(function.__name__, help=function.__doc__)
-        command.set_defaults(function=function)
-        if function is killed:
-            command.add_argument("--rounds", type=int, default=3, help="number of runs")
-            command.add_argument("--seed", type=int, default=1, help="seed for the random choice of tasks")
-            command.add_argument("--earliest", type=int, default=10, help="number of the first task that may be killed")
-            command.add_argument("--latest", type=int, default=150, help="number of the last task that may be killed")
-    arguments = parser.parse_args()
-    os.environ["PATH"] = f"{ROOT / '.venv/bin'}:{os.environ['PATH']}"
-    arguments.function(arguments)
 
 
 if __name__ == "__main__":
