@@ -45,7 +45,7 @@ def make(lab: settings.Settings, target: str) -> None:
 
 
 @pytest.fixture
-def lab(tmp_path, release):
+def lab(tmp_path, release, request):
     output("git", "clone", CHECKOUT, tmp_path / "clone")
     output("git", "-C", tmp_path / "clone", "checkout", release)
     hosts = yaml.safe_load((tmp_path / "clone" / REQUEST_PATH).read_text())
@@ -57,7 +57,8 @@ def lab(tmp_path, release):
     (tmp_path / "hosts.yml").write_text(yaml.safe_dump(hosts))
     lab = dataclasses.replace(settings.load(tmp_path / "clone"), size="full", more_hosts=(str(tmp_path / "hosts.yml"),))
     yield lab
-    make(lab, "lab-down")
+    if not (request.session.testsfailed and os.environ.get("KEEP")):
+        make(lab, "lab-down")
 
 
 def clients(lab: settings.Settings) -> Ledger:

@@ -207,7 +207,7 @@ SUITES = {
         "27 hosts: an upgrade from each released commit under load",
         PLATFORM,
         [REMOVE_LAB],
-        lambda: [pytest("from the released commit", "-s", "tests/e2e/upgrade.py", show=True)],
+        lambda: [pytest("from the released commit", "-sx", "tests/e2e/upgrade.py", show=True)],
     ),
     "interruptions": Suite(
         "27 hosts: each layer's installation is killed, interrupted and resumed; then a backup host is lost",
