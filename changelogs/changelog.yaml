@@ -18,7 +18,7 @@ releases:
           The target ``make test`` needs no root or Docker. ``make ci`` runs what CI runs, and ``make test-due`` runs the suites whose sources
           changed.
         - The roles share 12 Molecule scenarios, and ``molecule test`` has a default.
-        - Preflight checks downloads, the apt sources of new hosts, and ``platform_address``.
+        - Preflight checks downloads, the apt sources of new hosts, a bundle's Debian releases, and ``platform_address``.
         - The collection no longer installs ``ansible.posix``, ``community.docker`` and ``community.rabbitmq``.
         - The only example inventory is ``examples/inventory``. The full lab uses its settings, and therefore needs an API key.
         - The target ``make migration-demo-large`` migrates the Compose host of ``make migration-demo``, and needs 7 hosts.

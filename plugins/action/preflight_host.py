@@ -19,7 +19,12 @@ from ansible_collections.sutazai.platform.plugins.module_utils.preflight.clock i
     narrowed,
     offset,
 )
-from ansible_collections.sutazai.platform.plugins.plugin_utils.role_artifacts import apt_needs, artifacts_of
+from ansible_collections.sutazai.platform.plugins.plugin_utils.bundle_action import packages_for_host
+from ansible_collections.sutazai.platform.plugins.plugin_utils.role_artifacts import (
+    apt_needs,
+    artifacts_of,
+    base_settings,
+)
 
 ATTEMPTS = 4
 DOWNLOAD_REMEDY = (
@@ -59,8 +64,8 @@ class ActionModule(ActionBase):
         for role in self._task.args["roles"]:
             try:
                 artifacts = list(artifacts_of(role, variables, self._loader))
-                if role == "base" and not state["apt_configured"]:
-                    problems += self.apt_problems(variables, task_vars)
+                if role == "base":
+                    problems += self.apt_problems(state, variables, task_vars)
             except AnsibleError as error:  # a setting may use facts or results that exist only later in the run
                 self._display.warning(f"Preflight cannot check the downloads of the role {role}: {error}")
                 continue
@@ -73,9 +78,20 @@ class ActionModule(ActionBase):
                     problems.append({"role": role, "what": what, "remedy": str(error)})
         return problems + (self.unreachable(needed, task_vars) if needed else [])
 
-    def apt_problems(self, variables: dict[str, Any], task_vars: dict[str, Any]) -> list[dict[str, str]]:
-        needs = apt_needs(self._task.args["roles"], variables, self._loader)
-        result = self._execute_module(module_args={"apt": needs}, task_vars=task_vars) if needs else {}
+    def apt_problems(
+        self, state: dict[str, Any], variables: dict[str, Any], task_vars: dict[str, Any]
+    ) -> list[dict[str, str]]:
+        settings = base_settings(variables, self._loader)
+        if bundle := settings.resolve_variable_expression("base_package_bundle"):
+            try:
+                packages_for_host(self, bundle)
+            except downloads.ERRORS as error:
+                what = f"{task_vars['inventory_hostname']} cannot install packages from the bundle."
+                return [{"role": "base", "what": what, "remedy": str(error)}]
+        if bundle or state["apt_configured"]:
+            return []
+        needs = apt_needs(self._task.args["roles"], settings, self._loader)
+        result = self._execute_module(module_args={"apt": needs}, task_vars=task_vars)
         if result.get("failed"):
             raise AnsibleError(result.get("msg", ""))
         what = f"{task_vars['inventory_hostname']} cannot use any of its apt sources: {result.get('apt_error')}"

@@ -8,6 +8,23 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.sutazai.platform.plugins.module_utils.bundle import file as bundle_file
 
 
+def packages_for_host(action: ActionBase, bundle: str) -> dict[str, str]:
+    """The manifest's entry for the host's Debian release and architecture. Raises BundleError if there is none."""
+    held = {
+        entry["path"].removeprefix("packages/").removesuffix(".tar"): entry
+        for entry in bundle_file.read_manifest(bundle)["files"]
+        if entry["path"].startswith("packages/")
+    }
+    result = action._low_level_execute_command(". /etc/os-release; echo $VERSION_CODENAME-$(dpkg --print-architecture)")
+    release = result["stdout"].split()[-1] if result["rc"] == 0 and result["stdout"].strip() else "unknown"
+    if release not in held:
+        raise bundle_file.BundleError(
+            f"The bundle {bundle} has no packages for {release} (it has: {', '.join(sorted(held)) or 'none'}). Rebuild "
+            "it with sutazai.platform.bundle, with bundle_release and bundle_architecture set for this host."
+        )
+    return held[release]
+
+
 class BundleAction(ActionBase):
     """An action says in `perform` what its module is given, and which part of the bundle that may be for."""
 

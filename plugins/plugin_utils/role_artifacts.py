@@ -46,12 +46,13 @@ def artifacts_of(role: str, variables: Mapping[str, Any], loader: DataLoader) ->
                 yield {**options, "no_proxy": no_proxy.split(",") if isinstance(no_proxy, str) else list(no_proxy)}
 
 
-def apt_needs(roles: list[str], variables: Mapping[str, Any], loader: DataLoader) -> dict[str, Any] | None:
-    """The packages that the roles install in any case, and the apt settings of the role `base`. None with an offline bundle."""
+def base_settings(variables: Mapping[str, Any], loader: DataLoader) -> Templar:
     defaults = loader.load_from_file(str(ROLES / "base/defaults/main.yml"), trusted_as_template=True)
-    templar = Templar(loader, variables={**defaults, **variables, "ansible_managed": ""})
-    if templar.resolve_variable_expression("base_package_bundle"):
-        return None
+    return Templar(loader, variables={**defaults, **variables, "ansible_managed": ""})
+
+
+def apt_needs(roles: list[str], templar: Templar, loader: DataLoader) -> dict[str, Any]:
+    """The packages that the roles install in any case, and the apt settings of the role `base`."""
     packages = list(templar.resolve_variable_expression("base_packages"))
     for path in filter(Path.exists, (ROLES / role / "tasks/install.yml" for role in roles)):
         for task in contents.wants(loader.load_from_file(str(path), trusted_as_template=True))[0]:

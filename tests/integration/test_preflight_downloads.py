@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import platform
 import sys
 
 import pytest
@@ -150,6 +151,11 @@ def test_a_failed_connection_is_retried_for_one_file_of_the_server(monkeypatch):
     assert len(requests) == 3
 
 
+def bundle_for(directory, release):
+    contents = {f"packages/{release}-{architecture}.tar": (__file__, {}) for architecture in ("amd64", "arm64")}
+    return build.write_bundle(str(directory), release, contents, {})[0]
+
+
 def test_a_new_host_that_lacks_a_package_needs_one_apt_source(tmp_path):
     tasks = [
         {"sutazai.platform.preflight_host": {"roles": ["base"]}, "register": "found"},
@@ -170,7 +176,10 @@ def test_a_new_host_that_lacks_a_package_needs_one_apt_source(tmp_path):
         hosts = {
             "isolated": {},
             "proxied": {"platform_package_proxy": proxy},
-            "bundled": {"platform_artifact_bundle": "bundle.tar"},
+            "bundled": {
+                "platform_artifact_bundle": bundle_for(tmp_path, platform.freedesktop_os_release()["VERSION_CODENAME"])
+            },
+            "mismatched": {"platform_artifact_bundle": bundle_for(tmp_path, "buster")},
             "complete": {"base_packages": ["apt"]},
         }
         (tmp_path / "hosts.json").write_text(json.dumps({"all": {"vars": shared, "hosts": hosts}}))
@@ -178,5 +187,6 @@ def test_a_new_host_that_lacks_a_package_needs_one_apt_source(tmp_path):
     output = done.stdout + done.stderr
     assert "isolated cannot use any of its apt sources" in output and "Preflight cannot check" not in output, output
     assert output.count('"found.state.download_problems": []') == 3, output
+    assert "mismatched cannot install packages from the bundle" in output and "it has: buster-amd64" in output
     assert requests and not [path for path in requests if "Release" not in path]
     assert not (tmp_path / "hook").exists()
