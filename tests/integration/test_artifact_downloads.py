@@ -33,6 +33,7 @@ def serving(files: dict, requests: list[str], context: ssl.SSLContext | None = N
             self.send_response(404 if content is None else 302 if isinstance(content, str) else 200)
             if isinstance(content, str):
                 self.send_header("Location", content)
+            self.send_header("Content-Length", str(len(content) if isinstance(content, bytes) else 0))
             self.end_headers()
             self.wfile.write(content if isinstance(content, bytes) else b"")
 

@@ -91,7 +91,7 @@ class Apt:
 
     def __init__(self, directory, release, architecture, sources, proxy=""):
         self.directory, self.release, self.architecture = directory, release, architecture
-        for name in ("etc", "state/lists/partial", "cache/archives/partial"):
+        for name in ("etc", "state/lists/partial", "cache/archives/partial", "cache/empty/partial"):
             os.makedirs(os.path.join(directory, name), exist_ok=True)
         with open(os.path.join(directory, "etc", "sources.list"), "w", encoding="utf-8") as handle:
             handle.write("\n".join(sources) + "\n")
@@ -144,11 +144,12 @@ class Apt:
         self._run("update", "-o", "APT::Update::Error-Mode=any", what="Reading the package lists (bundle_apt_sources)")
 
     def closure(self, packages, recommends):
-        """{file name: {url, size}} of the packages with everything that they depend on, the essential ones included."""
+        """Returns {file name: {url, size}} for the packages, their dependencies and Debian's essential packages."""
         chosen = "true" if recommends else "false"
         text = self._run(
             "install",
             "--print-uris",
+            "--option=Dir::Cache::archives=empty/",  # apt omits the packages that it has already downloaded
             "--yes",
             "-o",
             f"APT::Install-Recommends={chosen}",
