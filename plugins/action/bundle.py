@@ -75,13 +75,16 @@ class ActionModule(ActionBase):
 
         per_host = {}
         for pattern, play in bundle_contents.plays_of(os.path.abspath(arguments["playbook"]), self._load):
-            own, names = bundle_contents.roles_of(play)
+            own, uses = bundle_contents.roles_of(play)
             where = f"The play '{play.get('name', pattern)}'"
             chosen = self._evaluate(f"{where}: the host pattern", pattern, {**task_vars, **(play.get("vars") or {})})
             for host in bundle_contents.hosts_of(chosen, groups):
                 entry = per_host.setdefault(host, {"own": [], "roles": []})
                 variables = {**hostvars.raw_get(host), **(play.get("vars") or {})}
-                roles = [self._evaluate(f"{where}: the role name for {host}", name, variables) for name in names]
+                roles = [
+                    (self._evaluate(f"{where}: the role name for {host}", name, variables), passed)
+                    for name, passed in uses
+                ]
                 entry["own"] += [want for want in own if want not in entry["own"]]
                 entry["roles"] += [role for role in roles if role not in entry["roles"]]
         wanted = {"artifacts": {}, "packages": {}, "other": set()}
@@ -130,10 +133,9 @@ class ActionModule(ActionBase):
         }
         variables = {**variables, "inventory_hostname": host}
         packages = {True: set(), False: set()}
-        roles = bundle_contents.all_roles(entry["roles"], read)
         sources = [
             ("the play", {"wants": entry["own"], "defaults": {}, "vars": {}, "release_vars": {}}),
-            *roles.items(),
+            *bundle_contents.all_roles(entry["roles"], read),
         ]
         for name, role in sources:
             scope = {

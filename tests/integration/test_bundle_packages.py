@@ -106,6 +106,13 @@ def test_the_bundle_is_the_only_source_until_it_is_dropped(host):
     assert not host.ask(bundle="")["changed"]
 
 
+def test_a_rebuilt_bundle_replaces_the_packages(host, tmp_path):
+    host.take_bundle()
+    bundle_build.write_repository(str(host.part), [package(tmp_path, "of-the-rebuild")])
+    assert host.take_bundle()["changed"]
+    assert host.packages() == {"of-the-rebuild"}
+
+
 def test_a_host_that_never_had_a_bundle_is_left_alone(host):
     result = host.ask(bundle="")
     assert not result["changed"]

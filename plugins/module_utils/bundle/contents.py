@@ -9,7 +9,7 @@ from __future__ import annotations
 import fnmatch
 import os
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
 SEPARATORS = re.compile(r"[,:](?![^\[]*\])")  # not those in [0:2]
@@ -29,6 +29,7 @@ OTHER_DOWNLOADS = (
 )
 BLOCKS = ("block", "rescue", "always")
 ARTIFACT_ROLE = "artifact"
+RoleUse = tuple[str, dict[str, Any]]  # a role's name and the variables that its caller passes
 
 
 def short_name(role):
@@ -62,8 +63,8 @@ def _of(task, names):
     return next(((name, task[name]) for name in names if name in task), (None, None))
 
 
-def wants(tasks: list[Any]) -> tuple[list[dict[str, Any]], list[str]]:
-    """({kind, …} of what is installed, names of roles that are used) by a list of tasks."""
+def wants(tasks: list[Any]) -> tuple[list[dict[str, Any]], list[RoleUse]]:
+    """What the tasks install, and the roles that they include."""
     found, roles = [], []
     for task in flatten(tasks):
         common = {
@@ -82,7 +83,7 @@ def wants(tasks: list[Any]) -> tuple[list[dict[str, Any]], list[str]]:
         _module, arguments = _of(task, ROLE)
         if isinstance(arguments, dict) and "name" in arguments:
             if short_name(arguments["name"]) != ARTIFACT_ROLE:
-                roles.append(arguments["name"])
+                roles.append((arguments["name"], common["vars"]))
             elif arguments.get("tasks_from", "main").removesuffix(".yml") == "main":
                 found.append({"kind": "artifact", **common})
         if "sutazai.platform.artifact" in task and isinstance(task["sutazai.platform.artifact"], dict):
@@ -110,14 +111,19 @@ def plays_of(path, load):
             yield entry["hosts"], entry
 
 
+def _listed(role: Any) -> RoleUse:
+    """An entry of `roles` or `dependencies`, whose other keys can be variables too."""
+    if not isinstance(role, dict):
+        return role, {}
+    return role.get("role") or role["name"], {**(role.get("vars") or {}), **role}
+
+
 def roles_of(play):
-    """(tasks of the play itself, names of the roles it uses)."""
-    roles = []
-    for role in play.get("roles") or []:
-        roles.append(role.get("role", role.get("name")) if isinstance(role, dict) else role)
+    """What the play's own tasks install, and the roles that it uses."""
+    roles = [_listed(role) for role in play.get("roles") or []]
     tasks = [task for key in ("pre_tasks", "tasks", "post_tasks", "handlers") for task in play.get(key) or []]
     found, included = wants(tasks)
-    return found, [role for role in roles + included if role]
+    return found, roles + included
 
 
 def read_role(directory, load, majors=()):
@@ -131,10 +137,7 @@ def read_role(directory, load, majors=()):
     role["defaults"], role["vars"] = optional("defaults", "main.yml"), optional("vars", "main.yml")
     for major in majors:
         role["release_vars"][str(major)] = optional("vars", f"debian-{major}.yml")
-    for dependency in (optional("meta", "main.yml") or {}).get("dependencies") or []:
-        role["roles"].append(
-            dependency.get("role", dependency.get("name")) if isinstance(dependency, dict) else dependency
-        )
+    role["roles"] += map(_listed, optional("meta", "main.yml").get("dependencies") or [])
     for kind in ("tasks", "handlers"):
         for parent, _directories, files in sorted(os.walk(os.path.join(directory, kind))):
             for name in sorted(files):
@@ -185,22 +188,23 @@ def _members(name, groups, every):
     return list(dict.fromkeys([*found, *(host for host in every if matches(host))]))
 
 
-def all_roles(names, read):
-    """Those roles and all that they use, each once, the used ones first: {short name: role}."""
-    found = {}
+def all_roles(uses: list[RoleUse], read: Callable[[str], Any]) -> Iterator[tuple[str, dict[str, Any]]]:
+    """These roles and those that they use. A role is repeated for each set of options, which may select other packages."""
+    seen: list[RoleUse] = []
 
-    def visit(name):
-        name = short_name(name)
-        if name in found:
+    def visit(use: RoleUse, caller: dict[str, Any]) -> Iterator[tuple[str, dict[str, Any]]]:
+        name, passed = short_name(use[0]), use[1]
+        role = None if "{{" in str(use[0]) else read(name)
+        if role is None or (options := (name, {key: passed[key] for key in passed if key in role["defaults"]})) in seen:
             return
-        role = read(name)
-        if role is None:
-            return
-        found[name] = role
+        seen.append(options)
+        role = role | {
+            "defaults": caller["defaults"] | role["defaults"],
+            "vars": caller["vars"] | role["vars"] | passed,
+        }
+        yield name, role
         for other in role["roles"]:
-            if "{{" not in str(other):
-                visit(other)
+            yield from visit(other, role)
 
-    for name in names:
-        visit(name)
-    return found
+    for use in uses:
+        yield from visit(use, {"defaults": {}, "vars": {}})

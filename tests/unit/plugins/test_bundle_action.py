@@ -79,3 +79,12 @@ def test_a_loop_reports_its_own_error_unless_its_task_is_skipped(tmp_path):
         collect(playbook, enabled=True)
     assert not any(collect(playbook, enabled=False)["packages"].values())
     assert [names for names, _ in collect(playbook, enabled=True, tools=["jq"])["packages"]["trixie-amd64"]] == [{"jq"}]
+
+
+def test_the_options_that_a_play_or_a_role_passes_select_the_packages(tmp_path):
+    playbook = tmp_path / "play.yml"
+    playbook.write_text(
+        "- hosts: gateways\n  roles: [exporter, {role: exporter, exporter_of: postgresql}, redis, prometheus]"
+    )
+    found = {name for names, _ in collect(playbook)["packages"]["trixie-amd64"] for name in names}
+    assert found >= {f"prometheus-{name}-exporter" for name in ("node", "postgres", "redis", "blackbox")}

@@ -48,7 +48,7 @@ def test_what_tasks_want():
     assert found[1]["recommends"] is True
     assert found[2]["recommends"] is False
     assert found[3]["vars"] == {"artifact_name": "consul"}
-    assert roles == ["sutazai.platform.pki"]
+    assert roles == [("sutazai.platform.pki", {})]
 
 
 def write(path, data):
@@ -66,16 +66,16 @@ def test_plays_and_roles(tmp_path):
     write(tmp_path / "playbooks" / "base.yml", [{"hosts": "all", "roles": ["sutazai.platform.base", {"role": "pki"}]}])
     plays = list(bundle_contents.plays_of(str(tmp_path / "site.yml"), load))
     assert [hosts for hosts, _play in plays] == ["all", "redis"]
-    assert bundle_contents.roles_of(plays[0][1])[1] == ["sutazai.platform.base", "pki"]
+    assert list(dict(bundle_contents.roles_of(plays[0][1])[1])) == ["sutazai.platform.base", "pki"]
     write(tmp_path / "roles" / "base" / "tasks" / "install.yml", TASKS)
     write(tmp_path / "roles" / "base" / "vars" / "debian-12.yml", {"p": "old"})
     write(tmp_path / "roles" / "base" / "meta" / "main.yml", {"dependencies": [{"role": "common"}]})
     role = bundle_contents.read_role(str(tmp_path / "roles" / "base"), load, ["12", "13"])
     assert len(role["wants"]) == 5
     assert role["release_vars"] == {"12": {"p": "old"}, "13": {}}
-    assert role["roles"] == ["common", "sutazai.platform.pki"]
-    found = bundle_contents.all_roles(["x.y.base"], lambda name: role if name == "base" else None)
-    assert list(found) == ["base"]
+    assert list(dict(role["roles"])) == ["common", "sutazai.platform.pki"]
+    found = bundle_contents.all_roles([("x.y.base", {}), ("base", {})], lambda name: role if name == "base" else None)
+    assert [name for name, _role in found] == ["base"]
 
 
 @pytest.mark.parametrize(
