@@ -84,6 +84,11 @@ def interruptions() -> list[Step]:
     )
 
 
+def upgrade_from(release: str) -> Suite:
+    step = pytest(f"from {release}", "-s", "tests/e2e/upgrade.py", "-k", release, show=True)
+    return Suite(f"27 hosts: an upgrade from the release {release} under load", PLATFORM, [REMOVE_LAB], lambda: [step])
+
+
 #: In running order. Among the suites that share a lab, those that change the lab most come last.
 SUITES = {
     "operations": Suite(
@@ -203,12 +208,8 @@ SUITES = {
         lambda: [pytest("from the last release", "-s", "tests/e2e/upgrade_three_hosts.py", show=True)],
         (*dependencies.LAB, "restic", "seaweedfs"),
     ),
-    "upgrade": Suite(
-        "27 hosts: an upgrade from each released commit under load",
-        PLATFORM,
-        [REMOVE_LAB],
-        lambda: [pytest("from the released commit", "-sx", "tests/e2e/upgrade.py", show=True)],
-    ),
+    "upgrade": upgrade_from("b4c154f0"),
+    "upgrade-older": upgrade_from("f2d8f8c"),
     "interruptions": Suite(
         "27 hosts: each layer's installation is killed, interrupted and resumed; then a backup host is lost",
         PLATFORM,
