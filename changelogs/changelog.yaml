@@ -25,6 +25,7 @@ releases:
         - Messages name playbooks as users run them, such as ``sutazai.platform.backup``.
         - base - the role keeps a running time service, accepts ``base_time_servers``, and verifies the clock.
         - new_inventory - new options for SSH addresses, a bastion and a Kong pair. Three or more hosts always get monitoring.
+        - swarm - ``swarm_heartbeat_seconds`` sets how long a stalled host keeps its containers.
       security_fixes:
         - With Fabio 1.7.3, a double-encoded path could reach a service that the gateway had not authorized.
         - docker - the role installs ``apparmor`` where the kernel enables it. Without the package, containers ran unconfined.

@@ -46,6 +46,11 @@ options:
         description: Node labels, for use in placement constraints.
         type: dict
         default: {}
+  heartbeat_seconds:
+    description: Interval between the heartbeats of every node, in seconds. V(0) keeps the current interval.
+    type: int
+    default: 0
+    version_added: 0.3.0
   label_prefix:
     description: Prefix of the labels that this module manages.
     type: str
@@ -84,7 +89,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 updates:
-  description: Changes that were made, or would be made in check mode. One line for each node.
+  description: Changes that were made, or would be made in check mode.
   returned: always
   type: list
   elements: str
@@ -105,6 +110,18 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine impo
 )
 
 
+def set_heartbeat(engine: Engine, seconds: int, check_mode: bool) -> list[str]:
+    swarm = engine.get("/swarm")
+    current = swarm["Spec"]["Dispatcher"]["HeartbeatPeriod"] / 10**9
+    if current == seconds:
+        return []
+    if not check_mode:
+        # Docker replaces the whole spec, so the request repeats all other settings.
+        spec = {**swarm["Spec"], "Dispatcher": {"HeartbeatPeriod": seconds * 10**9}}
+        engine.request("POST", f"/swarm/update?version={swarm['Version']['Index']}", spec)
+    return [f"the heartbeat interval changes from {current:g} s to {seconds} s"]
+
+
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
@@ -121,6 +138,7 @@ def main() -> None:
                     "labels": {"type": "dict", "default": {}},
                 },
             },
+            "heartbeat_seconds": {"type": "int", "default": 0},
             "label_prefix": {"type": "str", "default": "sutazai."},
             "settle_seconds": {"type": "int", "default": 0},
             "known_seconds": {"type": "int", "default": 0},
@@ -156,6 +174,9 @@ def main() -> None:
             result["changed"] = bool(result["updates"])
         finally:
             ahead.end(engine, grown)
+        if heartbeat := module.params["heartbeat_seconds"]:
+            result["updates"] += set_heartbeat(engine, heartbeat, module.check_mode)
+            result["changed"] = bool(result["updates"])
         if drained:
             settle(engine, drained, watched, seconds, module.params["require_all_replicas"], returning=True)
     except (EngineRefused, EngineUnreachable, NotSettled) as failure:

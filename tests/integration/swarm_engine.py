@@ -19,6 +19,7 @@ class Swarm:
         self.nodes: dict[str, dict] = {}
         self.tasks: list[dict] = []
         self.requests: list[str] = []
+        self.spec = {"Dispatcher": {"HeartbeatPeriod": 5 * 10**9}, "EncryptionConfig": {"AutoLockManagers": True}}
         self.moves, self.control_answers = moves, [False]
         for number in range(managers):
             self.add(f"m-{number + 1}", "manager", leader=number == 0)
@@ -86,6 +87,11 @@ class Swarm:
         if parts == ["info"]:
             control = self.control_answers.pop(0) if len(self.control_answers) > 1 else self.control_answers[0]
             return 200, {"Swarm": {"LocalNodeState": "active", "NodeID": "n", "ControlAvailable": control}}
+        if parts == ["swarm"]:
+            return 200, {"Version": {"Index": 7}, "Spec": self.spec}
+        if parts == ["swarm", "update"] and query == "version=7":
+            self.spec = body
+            return 200, None
         if parts == ["swarm", "leave"]:
             return 200, None
         if method == "DELETE":

@@ -108,3 +108,14 @@ def test_draining_for_a_restart_waits_too(tmp_path):
         assert "service-agent has 0 of 1 replicas" in done["msg"]
         assert run_module("swarm_nodes", {"socket": socket, "nodes": [{**node, "availability": "active"}]})["changed"]
     assert swarm.nodes["w-1"]["Spec"]["Availability"] == "active"
+
+
+def test_a_new_heartbeat_interval_keeps_the_other_settings(tmp_path):
+    swarm = Swarm(3, 1)
+    with serving(swarm, tmp_path / "docker.sock") as socket:
+        arguments = {"socket": socket, "nodes": [], "heartbeat_seconds": 20}
+        assert run_module("swarm_nodes", arguments, True)["changed"] and swarm.requests == []
+        assert run_module("swarm_nodes", arguments)["changed"]
+        assert not run_module("swarm_nodes", arguments)["changed"]
+        assert not run_module("swarm_nodes", arguments | {"heartbeat_seconds": 0})["changed"]
+    assert swarm.spec == {"Dispatcher": {"HeartbeatPeriod": 20 * 10**9}, "EncryptionConfig": {"AutoLockManagers": True}}

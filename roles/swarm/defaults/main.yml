@@ -10,6 +10,7 @@ swarm_address_pool_prefix: 24
 swarm_data_port: 4789
 swarm_manager_availability: active
 swarm_node_labels: {}
+swarm_heartbeat_seconds: 0
 swarm_health_timeout_seconds: 60
 swarm_drain_seconds: 300
 swarm_restart_drain: "{{ inventory_hostname in groups['agents'] | default([]) and groups['agents'] | length > 1 }}"

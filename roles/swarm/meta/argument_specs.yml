@@ -51,6 +51,12 @@ argument_specs:
         description: Additional node labels, as a mapping from host name to a dictionary of labels. Label keys must start with C(sutazai.).
         type: dict
         default: {}
+      swarm_heartbeat_seconds:
+        description:
+          - Interval between a node's heartbeats, in seconds. V(0) keeps the current interval, which is 5 seconds in a new Swarm.
+          - After three missed heartbeats, Swarm replaces the node's containers. A longer interval tolerates longer stalls, but delays a real failover.
+        type: int
+        default: 0
       swarm_health_timeout_seconds: &swarm_health_timeout_seconds
         description: Time to wait for the Swarm to become healthy, in seconds.
         type: int

@@ -11,3 +11,5 @@ rules:
     otherwise: >-
       A host must not be in both swarm_managers and swarm_workers: {{ swarm_managers | intersect(swarm_workers) | join(', ') }}. Remove the host
       from swarm_workers. Managers can run containers too.
+  - holds: "{{ 0 <= swarm_heartbeat_seconds | int <= 300 }}"
+    otherwise: swarm_heartbeat_seconds is {{ swarm_heartbeat_seconds }}. Set a number of seconds from 1 to 300, or 0 to keep the current interval.

@@ -29,9 +29,10 @@
   ansible.builtin.include_tasks: join.yml
   when: __swarm_local.local.state != 'active' or not (__swarm_local.local.managers | intersect(__swarm_manager_addresses))
 
-- name: Set the role, availability and labels of each node
+- name: Set the role, availability, labels and heartbeat interval of each node
   sutazai.platform.swarm_nodes:
     nodes: "{{ __swarm_nodes }}"
+    heartbeat_seconds: "{{ swarm_heartbeat_seconds }}"
   delegate_to: "{{ __swarm_seed.host }}"
   run_once: true
   when: not (__swarm_seed.new and ansible_check_mode)

@@ -464,6 +464,7 @@ swarm:
     - [{swarm_managers: [b], swarm_workers: []}, a must be in]
     - [{swarm_managers: [a, b]}, but has 2]
     - [{swarm_workers: [a]}, must not be in both]
+    - [{swarm_heartbeat_seconds: 5000}, swarm_heartbeat_seconds is 5000]
 victorialogs:
   valid:
     victorialogs_password: a-secret-of-20-bytes
