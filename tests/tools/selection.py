@@ -46,8 +46,8 @@ TABLE = (
         "stores",
         "tests/integration",
         """
-        consul_keyring consul_scaling consul_versions failover_probe migration migration_dns migration_neo4j
-        migration_postgresql_* migration_rabbitmq migration_store_relay migration_traffic migration_vectors neo4j_* offsite
+        consul_keyring consul_scaling consul_versions failover_probe migration migration_neo4j
+        migration_postgresql_* migration_rabbitmq migration_store_relay migration_vectors neo4j_* offsite
         patroni_* pgbackrest_on_members pgbackrest_repositories postgresql_additions qdrant rabbitmq_scaling recovery_redis
         redis_hand_over redis_modules redis_role redis_scaling redis_sentinel
         """,
@@ -82,7 +82,7 @@ TABLE = (
         model_servers:hosts_certificate partition_worker:loses_no_task partition_worker:answered_once
         partition_worker:dead_letter partition_worker:wait_for_redis partitioning_broker history_servers
         tasks_broker:killed_worker tasks_broker:queue_is_missing tasks_broker:its_certificate
-        redis_copier_gates:lets_a_write_through redis_copier_gates:not_listed_blocks
+        redis_copier_gates
         budgets:while_the_master_fails budgets:needs_the_replica sentinel:before_a_replica_has_it
         """,
     ),
@@ -91,7 +91,7 @@ TABLE = (
         "runtime/tests",
         """
         admission agent_balancing agent_process agent_queue chat decision model_clients partition_worker processes public_modules
-        rabbitmq redis_copier redis_copier_gates registrar request_properties sentinel tasks_broker tracing usage_control wheel
+        rabbitmq redis_copier registrar request_properties sentinel tasks_broker tracing usage_control wheel
         """,
     ),
 )

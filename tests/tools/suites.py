@@ -103,7 +103,7 @@ SUITES = {
         (*COLLECTION, "tests/integration"),
         LOOPBACK,
         lambda: [stages.loopback_tests("stores", "tests/integration")],
-        (*dependencies.SERVERS, "knot", "patroni", "python3-pysyncobj"),
+        (*dependencies.SERVERS, "patroni", "python3-pysyncobj"),
     ),
     "runtime": Suite(
         "Loopback: the processes of the agent, the workers, the autoscaler and the Redis copier; agent frameworks",

@@ -119,6 +119,15 @@
 - file: roles/offsite/tasks/service.yml
   safe: {__offsite_claim: {stdout: "{}"}}
   stops: [{__offsite_claim: {stdout: '{"redis": {"claim": "held"}}'}}]
+- {file: roles/redis/tasks/restore.yml, task: all Redis nodes, safe: {redis_members: [a, b]}, stops: [{ansible_play_hosts: [a]}]}
+- file: roles/neo4j/tasks/load.yml
+  task: lacks a database
+  safe: {__neo4j_dumps: {files: [{path: /b/neo4j.dump}, {path: /b/system.dump}]}}
+  stops: [{__neo4j_dumps: {files: [{path: /b/neo4j.dump}, {path: /b/neo4j-2.dump}]}}, {__neo4j_dumps: {files: []}}]
+- file: roles/pgbackrest/tasks/verify.yml
+  task: are unhealthy
+  safe: {__pgbackrest_is_repository: true, __pgbackrest_health: {healthy: true, answers: true, stanza_exists: true}}
+  stops: [{__pgbackrest_health: {healthy: false}}, {__pgbackrest_is_repository: false, __pgbackrest_health: {answers: false}}]
 
 # Removal of members
 - file: roles/patroni/tasks/scale_in.yml
@@ -319,6 +328,15 @@
 - file: roles/firewall/tasks/preflight.yml
   safe: {hostvars: {b: {inventory_hostname: b, __firewall_found: {failed: true}}}}
   stops: [{ansible_play_hosts: [a]}]
+- {file: roles/qdrant/tasks/verify.yml, task: unauthenticated, safe: {__qdrant_without: {status: 401}}, stops: [{__qdrant_without: {status: 200}}]}
+- {file: roles/firewall/tasks/verify.yml, safe: {__firewall_state: {differences: []}}, stops: [{__firewall_state: {differences: [no table]}}]}
+- file: roles/keepalived/tasks/stranger.yml
+  safe:
+    keepalived_members: [a]
+    hostvars: {a: {__keepalived_look: &probed {state: {virtual_address: {own: mac-a, answers: mac-a}}}}}
+    __keepalived_look: *probed
+  stops: [{__keepalived_look: {state: {virtual_address: {answers: mac-x}}}}]
+  continues: [{__keepalived_look: {state: {virtual_address: {answers: ""}}}}]
 
 # Migrations
 - file: [playbooks/parts/migrate/tasks/inventory.yml, playbooks/parts/migrate/tasks/containers/check.yml]
@@ -361,3 +379,9 @@
   task: anything blocks
   safe: {redis_copier_result: {problems: []}}
   stops: [{redis_copier_result: {problems: [the copy is behind]}}]
+- file: roles/redis_copier/tasks/ready.yml
+  task: cannot check
+  safe: {redis_copier_next_step: end, __redis_copier_ready: {stdout: "{}"}, __redis_copier_login: {stat: {exists: true}}}
+  stops:
+    - {__redis_copier_ready: {stdout: ""}}
+    - {__redis_copier_ready: {stdout: ""}, __redis_copier_login: {stat: {exists: false}}, redis_copier_next_step: new}
