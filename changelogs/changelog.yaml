@@ -13,6 +13,7 @@ releases:
       minor_changes:
         - Preflight evaluates the roles' rules, so an invalid value stops ``site`` before any change.
         - The playbook ``site`` gathers facts once and starts fewer modules. Health checks and off-site uploads use less CPU time.
+        - Models and other large files that barely shrink are uploaded without SSH compression, unless you set ``ssh_args``.
         - With ``-e status_fail_if_unhealthy=true``, ``status`` fails on an unhealthy platform. It also shows RabbitMQ's warnings.
         - >-
           The target ``make test`` needs no root or Docker. ``make ci`` runs what CI runs, and ``make test-due`` runs the suites whose sources

@@ -6,6 +6,7 @@ from ansible import constants as C
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible_collections.sutazai.platform.plugins.module_utils.bundle import file as bundle_file
+from ansible_collections.sutazai.platform.plugins.plugin_utils import ssh_compression
 
 
 def packages_for_host(action: ActionBase, bundle: str) -> dict[str, str]:
@@ -49,7 +50,8 @@ class BundleAction(ActionBase):
         if not shell.tmpdir:
             self._make_tmp_path()
         remote = shell.join_path(shell.tmpdir, name)
-        self._transfer_file(path, remote)
+        with ssh_compression.suited_to(self._connection, path):
+            self._transfer_file(path, remote)
         self._fixup_perms2((shell.tmpdir, remote))
         return remote
 

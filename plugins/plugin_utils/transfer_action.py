@@ -11,6 +11,7 @@ from typing import Any
 from ansible import constants
 from ansible.plugins.action import ActionBase
 from ansible_collections.sutazai.platform.plugins.module_utils.application_content import trees
+from ansible_collections.sutazai.platform.plugins.plugin_utils import ssh_compression
 
 
 class TransferAction(ActionBase):
@@ -40,7 +41,8 @@ class TransferAction(ActionBase):
         """Returns the path on the host, in a directory that only the login user and root can read."""
         directory = self._connection._shell.tmpdir or self._make_tmp_path()
         remote = os.path.join(directory, "transfer")
-        self._transfer_file(path, remote)
+        with ssh_compression.suited_to(self._connection, path):
+            self._transfer_file(path, remote)
         self._fixup_perms2((directory, remote))
         return remote
 
