@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import signal
-from unittest.mock import AsyncMock, Mock
+from unittest.mock import AsyncMock, MagicMock, Mock
 
 import pytest
 from redis.exceptions import ConnectionError as RedisConnectionError
@@ -63,6 +63,13 @@ def test_200_callers_stay_within_a_budget_while_the_master_fails(tmp_path):
         kept = state.client.hgetall(budgets.budget_key("billing", admitted[0].origin.period))
     assert 500 < len(admitted) <= 3000
     assert {ticket.id for ticket in admitted} <= set(kept)
+
+
+def test_in_a_cluster_one_of_two_replicas_is_not_enough():
+    client = MagicMock(**{"keyslot.return_value": 0, "nodes_manager.slots_cache": [["master", "first", "second"]]})
+    client.get_redis_connection().pipeline().__enter__().execute.return_value = (budgets.RESERVED, 1)
+    with pytest.raises(NotReplicated, match="1 of 2"):
+        run_durably(Mock(client=client), ["EVAL", "", 1, "key"])
 
 
 def test_in_a_cluster_a_reservation_needs_the_replica(tmp_path):

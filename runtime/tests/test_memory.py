@@ -405,6 +405,16 @@ def test_what_is_written_to_the_former_place_during_the_move_is_not_lost(servers
     assert sorted(servers[3].named(name)["records"]) == ["one", "two"]
 
 
+def test_a_move_keeps_a_newer_passage_on_the_new_shard(servers):
+    agent = next(
+        f"a{n}" for n in range(99) if memory(servers)._shards.home(collection_name(1, f"a{n}")).name == "memory-4"
+    )
+    for shards, text in ((servers[:3], "older"), (servers[3:], "newer")):
+        memory(shards).store(1, agent, {"id": text}, ECHO.embed([text])[0], "echo")
+    assert len(moved(servers)) == 1
+    assert nearest(memory(servers), agent, "older") == "newer"
+
+
 def test_what_is_forgotten_during_the_move_stays_forgotten(servers):
     agent = next(
         f"a{n}" for n in range(99) if memory(servers)._shards.home(collection_name(1, f"a{n}")).name == "memory-4"

@@ -9,6 +9,7 @@ import pytest
 
 from sutazai_runtime.redis_copier import switching
 from sutazai_runtime.redis_copier.comparing import CantCompare
+from sutazai_runtime.redis_copier.sides import Cluster
 
 IDLE = {"evicted": 0, "touched": [], "waiting": int, "compare_touched.return_value": 0, "reached.return_value": True}
 FAULTS: list[dict[str, Any]] = [
@@ -16,10 +17,11 @@ FAULTS: list[dict[str, Any]] = [
     {"reached.return_value": False},
     {"has_heard_all.return_value": False},
     {"examine.side_effect": CantCompare("an unlisted database has keys")},
+    {"target": Mock(Cluster, **{"settle.side_effect": CantCompare("a replica lacks keys")})},
 ]
 
 
-@pytest.mark.parametrize("fault", [{}, *FAULTS, {"restarted": True}], ids=str)
+@pytest.mark.parametrize("fault", [{}, *FAULTS, {"restarted": True}], ids="".join)
 def test_a_fault_leaves_the_old_side_open_and_in_use(fault: dict[str, Any]) -> None:
     gates, copier = MagicMock(**{"state.side": "old"}), Mock(**IDLE | fault)
     gates.close.side_effect = lambda _side: copier.configure_mock(in_step="restarted" not in fault)

@@ -101,6 +101,7 @@ def test_a_killed_host_fails_no_request_and_the_stores_resume(host, platform):
         finally:
             docker("start", host)
     print(f"\n{host} killed: {requests}; the stores responded, in this order, after {seconds} s")
-    wait_until_healthy()
+    # After pg_rewind, a standby may need one more WAL record from the leader before it accepts connections.
+    wait_until_healthy(meanwhile=lambda: use("psycopg", uuid.uuid4().hex))
     assert requests.failed == []
     assert [client for client, response in resumed.items() if text not in response.get("seen", [text])] == []

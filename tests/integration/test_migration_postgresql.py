@@ -333,8 +333,14 @@ def test_nothing_is_left_of_a_move_that_is_undone_and_one_that_is_over_keeps_the
         assert steps(step)["done"]
     assert databases.ask(databases.new, LEFT) == [(0,) * 7]
     assert databases.ask(databases.new, "SELECT count(*) >= 3000 FROM agent_data") == [(True,)]
-    with pytest.raises(psycopg.errors.ReadOnlySqlTransaction):
-        databases.ask(databases.old, "DELETE FROM agent_data")
+    for write in (
+        "INSERT INTO {} DEFAULT VALUES",
+        "UPDATE {} SET id = DEFAULT",
+        "DELETE FROM {}",
+        "TRUNCATE {} CASCADE",
+    ):
+        with pytest.raises(psycopg.errors.ReadOnlySqlTransaction):
+            databases.ask(databases.old, write.format("agent_data"))
 
 
 def verdict_of(databases: Databases, client: Ledger) -> dict[str, int]:

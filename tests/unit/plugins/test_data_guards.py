@@ -110,6 +110,16 @@ def test_the_bucket_and_the_live_repository_are_not_replaced_by_foreign_or_parti
         program("sutazai_offsite.stores").PostgreSQL.activate(Mock(staged=tmp_path))
 
 
+def test_a_snapshot_that_lacks_files_is_removed_from_the_bucket(program, tmp_path):
+    restic = program("sutazai_offsite.restic")
+    repository = restic.Repository({"bucket": "https://s3.test/b"}, "redis")
+    incomplete = Mock(returncode=3, stdout='{"snapshot_id":"ab12"}', stderr="dump.rdb: permission denied")
+    repository.call = Mock(side_effect=[incomplete, Mock(returncode=0)])
+    with pytest.raises(restic.Problem, match="permission denied"):
+        repository.save(tmp_path, ["dump.rdb"], {})
+    assert repository.call.call_args.args == ("forget", "ab12")
+
+
 @pytest.mark.parametrize(("kind", "data_only"), [("table", True), ("table", False), ("view", False)])
 def test_an_object_that_postgresql_does_not_replicate_blocks_the_switch(monkeypatch, kind, data_only):
     way, entries = Mock(old_and_new=()), [Entry("view", "a", "blocking", "no data")]

@@ -349,6 +349,9 @@
   stops: [{__migration_weight: {stdout: share 99}}, {__migration_traffic: {flags: [{side: old}]}}]
 - {file: playbooks/parts/migrate/tasks/traffic/check.yml, safe: {__migration_back: false}, stops: [{__migration_back: true}]}
 - {file: playbooks/parts/migrate/tasks/neo4j/plan.yml, safe: {groups: {neo4j: [a]}}, stops: [{groups: {neo4j: [a, b]}}]}
+- file: playbooks/parts/migrate/tasks/neo4j/switch.yml
+  safe: {__migration_result: {work: copy}}
+  runs: [Fence and dump the source, Check the plan, Transfer and load, Record which Neo4j, Open the target]
 - {file: playbooks/parts/migrate.yml, task: audit trail, safe: {__migration_end: {trail_problems: []}}, stops: [{__migration_end: {trail_problems: [x]}}]}
 - {file: playbooks/parts/migrate/tasks/vectors/switch.yml, safe: {__vectors_pending: true}, runs: [Fence the source, Copy and compare, Open the target]}
 - file: playbooks/parts/migrate/tasks/force.yml
