@@ -11,7 +11,7 @@ releases:
       major_changes:
         - The defaults are Consul 1.22.7, Envoy 1.38.3 for sidecars, Ollama 0.24.0 and Kong 3.9.3. Consul cannot be downgraded.
       minor_changes:
-        - Preflight evaluates the roles' rules, so an invalid value stops ``site`` before any change.
+        - Preflight evaluates the roles' rules, the firewall's settings and applications' Redis options before any change.
         - The playbook ``site`` gathers facts once and starts fewer modules. Health checks and off-site uploads use less CPU time.
         - Models and other large files that barely shrink are uploaded without SSH compression, unless you set ``ssh_args``.
         - With ``-e status_fail_if_unhealthy=true``, ``status`` fails on an unhealthy platform. It also shows RabbitMQ's warnings.

@@ -79,6 +79,7 @@ class Collector:
         self.prefixes = tuple(f"{role}_" for role in {*KNOWN_ROLES, *self.roles}) + ("platform_", "preflight_")
         self.shared_defaults: dict[tuple, tuple[dict, dict]] = {}
         self.variables: dict[str, dict] = {}
+        self.file_contents: dict[tuple[str, bool], list[dict]] = {}
 
     def shown(self, path: str) -> str:
         relative = os.path.relpath(path, self.here)
@@ -165,7 +166,8 @@ class Collector:
         for key, value in everything.items():
             if key == "ansible_host" or (key.startswith(self.prefixes) and key not in self.roles):
                 host.raw[str(key)] = value
-                origin = self.origin(key, value)
+                untagged = value is None or isinstance(value, bool)
+                origin = self.origin(self.key_that_sets(host, key, value) if untagged else key, value)
                 if origin:
                     host.origins[str(key)] = origin
         for key, value in host.raw.items():
@@ -315,6 +317,26 @@ class Collector:
                 if os.path.isdir(path) or ending in ("", ".yml", ".yaml", ".json"):
                     found[self.shown(path)] = os.path.basename(path) if os.path.isdir(path) else stem
         return found
+
+    def key_that_sets(self, host: Host, key: str, value: bool | None) -> str:
+        """These values carry no origin, and Ansible keeps the key of the first definition, which may be overridden."""
+        for entity in (host.name, *sorted(set(host.groups) - {"all"}, reverse=True), "all"):
+            for content in reversed(self.variables_in_files(entity, is_host=entity == host.name)):
+                if key in content and content[key] is value:
+                    return next(name for name in content if name == key)
+        return key
+
+    def variables_in_files(self, entity: str, is_host: bool) -> list[dict]:
+        """The contents of a host's or a group's variable files, which Ansible has already loaded."""
+        if (entity, is_host) not in self.file_contents:
+            given = [str(source) for source in self.task_vars.get("ansible_inventory_sources") or []]
+            self.file_contents[entity, is_host] = [
+                self.loader.load_from_file(path, cache="all", unsafe=True, trusted_as_template=True) or {}
+                for folder in self.variable_folders(given)
+                if folder.endswith("host_vars") == is_host
+                for path in self.loader.find_vars_files(os.path.realpath(folder), entity)
+            ]
+        return self.file_contents[entity, is_host]
 
     def origin(self, key: Any, value: Any) -> str:
         tag = Origin and (Origin.get_tag(value) or Origin.get_tag(key))

@@ -15,6 +15,7 @@ options:
   _terms:
     description:
       - V(members) returns the addresses of the play's hosts by group instead, for M(sutazai.platform.firewall_info).
+      - V(problem) returns the message about the first invalid setting, or an empty string. Settings that need facts are left to the role.
       - V(applications), followed by the result of P(sutazai.platform.applications#lookup), returns the policy for M(sutazai.platform.application_network).
     type: list
     elements: raw
@@ -36,9 +37,10 @@ _raw:
 import functools
 import os
 from collections.abc import Mapping
+from contextlib import suppress
 from typing import Any
 
-from ansible.errors import AnsibleError
+from ansible.errors import AnsibleError, AnsibleUndefinedVariable
 from ansible.plugins.lookup import LookupBase
 from ansible_collections.sutazai.platform.plugins.module_utils.application_network.policy import (
     policy as application_policy,
@@ -50,7 +52,22 @@ from ansible_collections.sutazai.platform.plugins.module_utils.firewall.settings
 
 class LookupModule(LookupBase):
     def run(self, terms: list[Any], variables: Mapping[str, Any] | None = None, **options: Any) -> list[Any]:
-        own = variables or {}
+        if list(terms) == ["problem"]:
+            return [self.problem(variables or {})]
+        try:
+            return self.generate(terms, variables or {})
+        except SettingError as error:
+            raise AnsibleError(str(error)) from None
+
+    def problem(self, own: Mapping[str, Any]) -> str:
+        try:
+            with suppress(AnsibleUndefinedVariable):  # preflight itself reports undefined variables other than facts
+                self.generate([], own)
+        except SettingError as error:
+            return str(error)
+        return ""
+
+    def generate(self, terms: list[Any], own: Mapping[str, Any]) -> list[Any]:
         host, hostvars = str(own["inventory_hostname"]), own["hostvars"]
 
         @functools.cache
@@ -71,15 +88,12 @@ class LookupModule(LookupBase):
                 value = {key: value[key] for key in value if policy.AGENT_URL.fullmatch(key)}
             return None if value is None else self._templar.copy_with_new_env(available_variables=scope).template(value)
 
-        try:
-            platform = policy.Platform(own["groups"], variable)
-            if list(terms) == ["members"]:
-                return [platform.members(own["ansible_play_hosts_all"])]
-            if terms and terms[0] == "applications":
-                return [application_policy(platform, host, terms[1])]
-            rules = ruleset.render(policy.policy(platform, host))
-        except SettingError as error:
-            raise AnsibleError(str(error)) from None
+        platform = policy.Platform(own["groups"], variable)
+        if list(terms) == ["members"]:
+            return [platform.members(own["ansible_play_hosts_all"])]
+        if terms and terms[0] == "applications":
+            return [application_policy(platform, host, terms[1])]
+        rules = ruleset.render(policy.policy(platform, host))
         peers = [addresses[0] for name, addresses in platform.addresses.items() if addresses and name != host]
         ssh_ports = [str(port) for port in variable(host, "firewall_ssh_ports", "firewall")]
         return [{"ruleset": rules, "addresses": platform.addresses[host], "peers": peers, "ssh_ports": ssh_ports}]

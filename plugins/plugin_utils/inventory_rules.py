@@ -154,6 +154,7 @@ def _template_words(value: Any) -> Iterator[str]:
 
 def _problem(host: Host, role: str, failure: Failure, settings: list[str]) -> Problem:
     """A rule's message includes its remedy."""
-    named = [name for name in settings if re.search(rf"\b{name}\b", failure.message)] or settings
+    mentioned = host.raw.keys() & re.findall(r"\w+", failure.message)
+    named = sorted(mentioned.intersection(settings) or mentioned or settings)
     remedy = "" if failure.evaluated else "Define or correct the variables that this rule uses."
     return Problem(failure.message, host.where(*named) if named else f"role {role}", remedy, (host.name,))

@@ -11,6 +11,7 @@ from ..applications.report import setting
 from ..applications.stores import GROUPS
 from ..common.keys import is_key
 from ..common.problems import Problem, name_list
+from ..redis.applications import server_options
 from .model import Host, Inventory
 from .variables import number
 
@@ -154,4 +155,15 @@ def connections(inventory: Inventory) -> list[Problem]:
     ]
 
 
-RULES = (plan, same_everywhere, key, subnet, neo4j_login, models, connections)
+def redis_options(inventory: Inventory) -> list[Problem]:
+    problems = []
+    for application in inventory.applications:
+        if application["state"] != "absent" and (store := application["stores"].get("redis")):
+            try:
+                server_options(store, application["settings"].get("redis") or {}, maxmemory_bytes=2**28)
+            except ValueError as error:
+                problems.append(Problem(str(error), f"application {application['name']}", ""))
+    return problems
+
+
+RULES = (plan, same_everywhere, key, subnet, neo4j_login, models, connections, redis_options)

@@ -78,7 +78,7 @@ def _checked(name: str, value: object) -> str:
     return text or '""'
 
 
-def _options(store: Mapping[str, Any], settings: object, maxmemory_bytes: int) -> dict[str, str]:
+def server_options(store: Mapping[str, Any], settings: object, maxmemory_bytes: int) -> dict[str, str]:
     """redis.options wins over the Compose command, which wins over the default memory limit."""
     if not isinstance(settings, Mapping) or set(settings) - {"options", "ignore_arguments"}:
         raise ValueError("redis must be a dictionary with no other keys than options and ignore_arguments.")
@@ -105,7 +105,7 @@ def instances(applications: Sequence[Mapping[str, Any]], maxmemory_bytes: int) -
                 found["deleted"].append(name)
             continue
         try:
-            options = _options(store, application["settings"].get("redis") or {}, maxmemory_bytes)
+            options = server_options(store, application["settings"].get("redis") or {}, maxmemory_bytes)
         except ValueError as error:
             found["problems"].append(f"Application {name}: {error}")
             continue

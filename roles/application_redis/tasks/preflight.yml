@@ -2,6 +2,11 @@
 - name: Read the plan
   ansible.builtin.import_tasks: plan.yml
 
+- name: Fail if a variable of the application_redis role is invalid
+  sutazai.platform.check_rules:
+    role: application_redis
+  any_errors_fatal: true
+
 - name: Check which Redis servers exist
   sutazai.platform.files:
     files: []
@@ -26,7 +31,7 @@
   loop: "{{ __application_redis_names }}"
   register: __application_redis_memory
 
-- name: Validate the hosts and the Redis settings
+- name: Validate each application's Redis settings
   ansible.builtin.assert:
     that: __application_redis_problems | length == 0
     fail_msg: "{{ __application_redis_problems | join(' ') }}"

@@ -49,3 +49,5 @@ rules:
     otherwise: >-
       {{ __redis_host.limit_problem }} Set {{ 'maxmemory in redis_settings' if 'maxmemory' in redis_settings else 'redis_maxmemory_bytes' }} to the
       current limit, or delete data. To lower the limit anyway, run again with -e redis_accept_low_maxmemory=true.
+  - holds: "{{ redis_maxmemory_bytes | int == 0 or redis_maxmemory_bytes | int >= 1048576 }}"
+    otherwise: redis_maxmemory_bytes must be 0 or at least 1048576, but is {{ redis_maxmemory_bytes }}. The unit is bytes, so 2 GiB is 2147483648.

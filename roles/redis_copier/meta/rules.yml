@@ -31,3 +31,7 @@ rules:
       Give each database a prefix without braces.
   - holds: "{{ redis_copier_application != '' or redis_copier_databases.values() | unique | length == redis_copier_databases | length }}"
     otherwise: "redis_copier_databases has duplicate prefixes: {{ redis_copier_databases | to_json }}. Give each database a different prefix."
+  - holds: "{{ redis_copier_large_bytes | float > 0 }}"
+    otherwise: redis_copier_large_bytes must be greater than 0, but is {{ redis_copier_large_bytes }}.
+  - holds: "{{ redis_copier_large_seconds | float > 0 }}"
+    otherwise: redis_copier_large_seconds must be greater than 0, but is {{ redis_copier_large_seconds }}.

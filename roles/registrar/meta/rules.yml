@@ -10,3 +10,5 @@ rules:
     otherwise: registrar_consul_servers must not be empty. Add hosts to the group consul_servers.
   - holds: "{{ registrar_address | length > 0 }}"
     otherwise: registrar_address must not be empty. Set registrar_address or platform_address to the host's IP address.
+  - holds: "{{ registrar_interval_seconds | float > 0 }}"
+    otherwise: registrar_interval_seconds must be greater than 0, but is {{ registrar_interval_seconds }}.

@@ -53,7 +53,7 @@ argument_specs:
         default: {}
       swarm_heartbeat_seconds:
         description:
-          - Interval between a node's heartbeats, in seconds. V(0) keeps the current interval, which is 5 seconds in a new Swarm.
+          - Interval between heartbeats in the whole Swarm, up to 300 seconds. V(0) keeps the current interval, which is 5 seconds in a new Swarm.
           - After three missed heartbeats, Swarm replaces the node's containers. A longer interval tolerates longer stalls, but delays a real failover.
         type: int
         default: 0

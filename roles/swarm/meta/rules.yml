@@ -13,3 +13,5 @@ rules:
       from swarm_workers. Managers can run containers too.
   - holds: "{{ 0 <= swarm_heartbeat_seconds | int <= 300 }}"
     otherwise: swarm_heartbeat_seconds is {{ swarm_heartbeat_seconds }}. Set a number of seconds from 1 to 300, or 0 to keep the current interval.
+  - holds: "{{ 0 <= swarm_address_pool_prefix | int <= 32 }}"
+    otherwise: swarm_address_pool_prefix must be a prefix length of at most 32, but is {{ swarm_address_pool_prefix }}.

@@ -38,6 +38,14 @@ alertmanager:
     - [{alertmanager_routes: [{matchers: [severity], receivers: []}]}, "Invalid: severity"]
     - [{alertmanager_receivers: [{email: {smarthost: mail}}]}, must have a port]
     - [{alertmanager_external_url: alerts}, but is alerts]
+application_redis:
+  valid:
+    application_redis_members: [a, b]
+    application_redis_applications: [{state: present, stores: {}}, {state: absent, stores: {redis: {}}}]
+  invalid:
+    - [{application_redis_members: [b]}, a is not in]
+    - [{application_redis_applications: [{state: present, stores: {redis: {}}}]}, has 2 hosts]
+    - [{application_redis_down_after_seconds: 1}, at least 5]
 artifact:
   valid:
     artifact_name: tool
@@ -58,6 +66,9 @@ autoscaler:
     autoscaler_worker_rules:
       inference: {min_replicas: 1, max_replicas: 4, metrics: [{type: queue_seconds, target: 5, scale_up_threshold: 10, scale_down_threshold: 1}]}
   invalid:
+    - [{autoscaler_lock_delay_seconds: 90}, autoscaler_lock_delay_seconds must be]
+    - [{autoscaler_lock_ttl_seconds: 5}, autoscaler_lock_ttl_seconds must be]
+    - [{autoscaler_interval_seconds: 1}, autoscaler_interval_seconds must be]
     - [{autoscaler_rabbitmq_password: ""}, must be set]
     - [{autoscaler_rabbitmq_urls: []}, must not be empty]
     - [{autoscaler_consul_servers: []}, must not be empty]
@@ -161,6 +172,12 @@ failover:
   invalid:
     - [{failover_client: x}, must be a host in the inventory]
     - [{failover_client: a}, is a cluster node]
+firewall:
+  valid:
+    firewall_enabled: true
+  invalid:
+    - [{firewall_operators: [192.0.2.0/33]}, firewall_operators contains]
+    - [{firewall_ssh_sources: []}, firewall_ssh_sources is empty]
 flower:
   valid:
     flower_password: a-secret-of-20-bytes
@@ -409,6 +426,7 @@ redis:
     redis_sentinel_password: a-secret-of-20-bytes
     redis_application_password: a-secret-of-20-bytes
   invalid:
+    - [{redis_maxmemory_bytes: 2}, redis_maxmemory_bytes must be]
     - [{redis_members: [b]}, a is not in]
     - [{redis_admin_user: default}, must be unique]
     - [{redis_admin_user: a b}, "user name: a b"]
@@ -421,6 +439,8 @@ redis_copier:
     redis_copier_password: a-secret-of-20-bytes
     redis_copier_clients: [shop]
   invalid:
+    - [{redis_copier_large_seconds: 0}, redis_copier_large_seconds must be]
+    - [{redis_copier_large_bytes: 0}, redis_copier_large_bytes must be]
     - [{redis_copier_source: old}, "host:port"]
     - [{redis_copier_nodes: []}, is empty]
     - [{redis_copier_password: ""}, is empty]
@@ -434,6 +454,7 @@ redis_copier:
     - [{redis_copier_databases: {"0": a, "1": a}}, duplicate prefixes]
 registrar:
   invalid:
+    - [{registrar_interval_seconds: 0}, registrar_interval_seconds must be]
     - [{registrar_services: []}, must not be empty]
     - [{registrar_services: [web, Shop]}, "Invalid: Shop"]
     - [{registrar_consul_servers: []}, must not be empty]
@@ -461,6 +482,7 @@ runtime:
     - [{ansible_facts: {architecture: aarch64}}, must be an archive for]
 swarm:
   invalid:
+    - [{swarm_address_pool_prefix: 33}, swarm_address_pool_prefix must be]
     - [{swarm_managers: [b], swarm_workers: []}, a must be in]
     - [{swarm_managers: [a, b]}, but has 2]
     - [{swarm_workers: [a]}, must not be in both]

@@ -84,11 +84,11 @@ def test_data_is_deleted_only_for_an_absent_application_with_delete_data(state, 
     assert unwanted == {"/run/application-redis-check/shop", *(paths if deleted else paths[:1])}
 
 
-def test_two_members_and_a_changed_slot_are_rejected():
+def test_a_changed_slot_is_rejected():
     existing = ("/var/lib/application-redis/shop/server", "/var/lib/application-redis/shop/port-16417")
     assert role([shop()], found=existing).value("__application_redis_problems") == []
-    members, slot = role([shop(port=16418)], members=2, found=existing).value("__application_redis_problems")
-    assert "has 2 hosts" in members and "another slot" in slot
+    (slot,) = role([shop(port=16418)], found=existing).value("__application_redis_problems")
+    assert "another slot" in slot
 
 
 def test_a_master_needs_a_majority_of_the_servers_to_accept_writes():

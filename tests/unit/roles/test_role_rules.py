@@ -113,6 +113,25 @@ def test_preflight_uses_host_variables_and_the_values_that_roles_pass(tmp_path: 
     assert [problem.hosts for problem in problems[1:]] == [("fabio-2",)] * 2
 
 
+@pytest.mark.parametrize("line", ["patroni_synchronous_mode: on", "firewall_operators: [10.0.0.0/33]"])
+@pytest.mark.parametrize("file", ["group_vars/all/other.yml", "group_vars/postgresql.yml"])
+def test_a_problem_names_the_file_that_overrides_a_valid_value(tmp_path: Path, file: str, line: str) -> None:
+    files = inventories.sound()
+    files.variables |= {"patroni_synchronous_mode": "on", "firewall_operators": []}
+    files.extra[file] = line
+    files.write(tmp_path)
+    (problem,) = inventories.collector_of(tmp_path).examine()[1]
+    assert f"{file}:1" in problem.where
+
+
+@pytest.mark.parametrize("fact", ["ansible_facts['eth1'].ipv4.address", "ansible_facts.eth1 | string"])
+def test_a_firewall_setting_that_needs_facts_is_left_to_the_role(tmp_path: Path, fact: str) -> None:
+    files = inventories.sound()
+    files.variables["firewall_operators"] = [f"{{{{ {fact} }}}}"]
+    files.write(tmp_path)
+    assert inventories.collector_of(tmp_path).examine()[1] == []
+
+
 def test_the_collector_sends_to_each_jaegers_port() -> None:
     role = Role("otel_collector", variables("otel_collector", {"hostvars": {"a": {"jaeger_port": 16687}}}))
     assert role.value("otel_collector_destinations") == ["https://192.0.2.1:16687"]

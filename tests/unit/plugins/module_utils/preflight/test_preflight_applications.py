@@ -80,3 +80,11 @@ def test_an_invalid_route_of_an_application_does_not_blame_the_gateways_file(tmp
     files.variables["applications"] = [{"name": "shop", "routes": {"api": {"check_interval_seconds": "5s"}}}]
     problems, _warnings = run(files, tmp_path)
     assert [each.where for each in problems if each.what == "A route is invalid."] == ["variable applications[shop]"]
+
+
+@pytest.mark.parametrize(("settings", "count"), [({}, 1), ({"redis": {"ignore_arguments": True}}, 0)])
+def test_an_unsupported_redis_option_is_reported_before_any_change(settings, count):
+    stores = {"redis": {"arguments": ["redis-server", "--loadmodule", "search.so"]}}
+    shop = {"name": "shop", "state": "present", "settings": settings, "stores": stores, "warnings": []}
+    problems = [problem for rule in applications.RULES for problem in rule(Inventory(applications=[shop]))]
+    assert ["loadmodule" in problem.what for problem in problems] == [True] * count
