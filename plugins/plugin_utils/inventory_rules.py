@@ -155,6 +155,6 @@ def _template_words(value: Any) -> Iterator[str]:
 def _problem(host: Host, role: str, failure: Failure, settings: list[str]) -> Problem:
     """A rule's message includes its remedy."""
     mentioned = host.raw.keys() & re.findall(r"\w+", failure.message)
-    named = sorted(mentioned.intersection(settings) or mentioned or settings)
+    named = sorted(mentioned.intersection(settings) or mentioned.union(settings))
     remedy = "" if failure.evaluated else "Define or correct the variables that this rule uses."
     return Problem(failure.message, host.where(*named) if named else f"role {role}", remedy, (host.name,))
