@@ -98,6 +98,7 @@ def create_arguments(settings: Settings, host: Host, image: str) -> list[str]:
     for capability in CAPABILITIES:
         arguments += ["--cap-add", capability]
     arguments += ["--security-opt", "seccomp=unconfined", "--security-opt", "apparmor=unconfined"]
+    arguments += ["--device", "/dev/fuse"]  # for the mount of replicated volumes
     arguments += ["--cgroupns=host", "--volume", "/sys/fs/cgroup:/sys/fs/cgroup:rw"]
     for path in ("/run", "/run/lock", "/tmp"):  # noqa: S108 (mount points)
         arguments += ["--tmpfs", path]
