@@ -22,6 +22,9 @@ GIVE_UP_AFTER = 4
 # Compose substitutes variables anywhere, and these fields often receive passwords.
 HIDDEN_FIELDS = ("Command", "Args", "Test", "Options")
 HIDDEN = "(hidden)"
+ENVIRONMENT = {"SUTAZAI_SLOT": "{{.Task.Slot}}"}
+# IPVS forgets a connection that is idle for 900 s, and Linux sends its first keepalive after 7200 s.
+SYSCTLS = {"net.ipv4.tcp_keepalive_time": "600"}
 
 
 @dataclass(frozen=True)

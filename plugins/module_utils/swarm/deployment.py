@@ -67,6 +67,8 @@ class Deployment:
             each.name: Service(self.cluster, application.pinned_options(self.name, each), self.warn, scope=self.name)
             for each in planned
         }
+        for service in services.values():
+            service.add_defaults(present.get(service.name), application.ENVIRONMENT, application.SYSCTLS)
         for service in () if self.check_mode else services.values():
             service.require_networks()
         application.require_same_volumes(

@@ -135,6 +135,12 @@ class Change:
     def needed(self) -> bool:
         return self.present is None or bool(self.paths)
 
+    @property
+    def starts_tasks(self) -> bool:
+        """A new placement leaves the tasks alone that still satisfy it."""
+        template = (path for path in self.paths if path.startswith(("TaskTemplate", "EndpointSpec")) or path == "Mode")
+        return self.present is None or any(".Placement" not in path for path in template)
+
     def diff(self) -> dict[str, Json]:
         if self.present is None:
             return {"before": {}, "after": self.wanted}
@@ -227,6 +233,17 @@ class Service:
         # A paused update continues when it is written again.
         paused = (present.get("UpdateStatus") or {}).get("State") == "paused"
         return Change(present, wanted, model.changes(wanted, present["Spec"]) or (["UpdateStatus"] if paused else []))
+
+    def add_defaults(self, present: Json | None, environment: Mapping[str, str], sysctls: Mapping[str, str]) -> None:
+        """A default waits until the tasks are replaced anyway, so it never restarts a service or repeats a job."""
+        own = {option: self.given[option] for option in ("environment", "sysctls")}
+        container = present["Spec"]["TaskTemplate"]["ContainerSpec"] if present else {}
+        deployed = {*(entry.partition("=")[0] for entry in container.get("Env") or ()), *container.get("Sysctls", ())}
+        for names in (deployed, {*environment, *sysctls}):
+            for option, defaults in (("environment", environment), ("sysctls", sysctls)):
+                self.given[option] = {key: value for key, value in defaults.items() if key in names} | own[option]
+            if not self.compare(present).starts_tasks:
+                return
 
     def require_networks(self) -> None:
         if self.missing_networks:

@@ -27,6 +27,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm.state impor
 from ansible_collections.sutazai.platform.plugins.modules.application_services_info import report
 
 PIN = "volume.sutazai.shop.shop_data"
+SLOT = "SUTAZAI_SLOT={{.Task.Slot}}"
 
 
 def without_empty(value):
@@ -272,7 +273,17 @@ def test_check_mode_reports_changes_without_secret_values(swarm):
 
 def test_the_environment_is_spelled_as_in_compose(swarm):
     swarm.deploy(service("api", environment={"A": True, "B": None, "C": "{{ x }}"}))
-    assert swarm.template("api")["ContainerSpec"]["Env"] == ["A=true", 'C={{"{{"}} x }}']
+    assert swarm.template("api")["ContainerSpec"]["Env"] == ["A=true", 'C={{"{{"}} x }}', SLOT]
+
+
+@pytest.mark.parametrize("mode", ["replicated", "job"])
+def test_new_defaults_wait_until_the_tasks_are_replaced(swarm, mode):
+    swarm.deploy(service("api", mode=mode))
+    container = swarm.template("api")["ContainerSpec"]
+    del container["Env"], container["Sysctls"]
+    assert not swarm.deploy(service("api", mode=mode))["changed"]
+    swarm.deploy(service("api", mode=mode, image="new"))
+    assert swarm.template("api")["ContainerSpec"]["Env"] == [SLOT]
 
 
 @pytest.mark.parametrize(
