@@ -33,7 +33,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 _value:
-  description: One entry for each database to create or to delete.
+  description: One entry for each application whose databases are created or deleted.
   type: list
   elements: dict
 """

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: application_databases
-short_description: Manage a PostgreSQL role and a private database for each application
+short_description: Manage a PostgreSQL role and private databases for each application
 version_added: 0.2.0
 author: SutazAI platform team (@sutazai)
 description:
@@ -26,7 +26,7 @@ options:
         type: str
         required: true
       state:
-        description: V(absent) deletes the database with its data, and the role.
+        description: V(absent) deletes the role, the database and all additional databases, including those that are no longer listed.
         type: str
         choices: [present, absent]
         default: present
@@ -34,13 +34,28 @@ options:
         description: The role's password, in ASCII. Required if the database is present.
         type: str
       connection_limit:
-        description: Maximum number of connections of the role. Required if the database is present.
+        description: Maximum number of connections of the role, to all its databases together. Required if the database is present.
         type: int
       extensions:
         description: Extensions that the superuser creates. Other extensions are kept.
         type: list
         elements: str
         default: []
+      additional_databases:
+        description: More databases of the same owner. Each gets a role of its name without a login, for C(samerole) in C(pg_hba.conf).
+        type: list
+        elements: dict
+        default: []
+        suboptions:
+          name:
+            description: Name of the database.
+            type: str
+            required: true
+          extensions:
+            description: Extensions that the superuser creates in this database.
+            type: list
+            elements: str
+            default: []
       scripts:
         description: Scripts that initialize a new database. Each runs once, as the role, in one transaction. A failed script runs again next time.
         type: list
@@ -51,6 +66,9 @@ options:
             description: Name under which the script is recorded.
             type: str
             required: true
+          database:
+            description: The database in which the script runs. The default is the main database.
+            type: str
           sql:
             description: The statements.
             type: str
@@ -115,11 +133,24 @@ DATABASE = {
     "password": {"type": "str", "no_log": True},
     "connection_limit": {"type": "int"},
     "extensions": {"type": "list", "elements": "str", "default": []},
+    "additional_databases": {
+        "type": "list",
+        "elements": "dict",
+        "default": [],
+        "options": {
+            "name": {"type": "str", "required": True},
+            "extensions": {"type": "list", "elements": "str", "default": []},
+        },
+    },
     "scripts": {
         "type": "list",
         "elements": "dict",
         "default": [],
-        "options": {"name": {"type": "str", "required": True}, "sql": {"type": "str", "required": True}},
+        "options": {
+            "name": {"type": "str", "required": True},
+            "database": {"type": "str"},
+            "sql": {"type": "str", "required": True},
+        },
     },
 }
 ARGUMENTS = {
@@ -140,6 +171,7 @@ NOT_CONFINED = (
     "pg_hba.conf has no rules for applications yet, so an application could connect to other databases. "
     "Run sutazai.platform.site, which applies the role patroni first."
 )
+NOT_ADMITTED = "pg_hba.conf admits each application to only one database. Run sutazai.platform.site to update it."
 
 
 def apply(module: RedactingModule) -> Iterator[str]:
@@ -150,6 +182,8 @@ def apply(module: RedactingModule) -> Iterator[str]:
     problems = list(cluster.problems(databases, options["expected_extensions"] if module.check_mode else []))
     if any(database["state"] == "present" for database in databases):
         unprepared = [] if cluster.confines_applications() else [NOT_CONFINED]
+        if any(each["additional_databases"] for each in databases) and not cluster.admits_additional_databases():
+            unprepared = unprepared or [NOT_ADMITTED]
         unprepared += cluster.connection_problems(databases, options["reserved_connections"])
         for problem in unprepared:
             if module.check_mode:  # the role patroni has not made its changes either

@@ -9,7 +9,7 @@ import subprocess
 import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import Any
 
@@ -219,6 +219,69 @@ def test_a_client_uses_the_compose_credentials_and_listen(server: Server, trust:
         if not trust:
             with pytest.raises(psycopg.OperationalError, match="authentication failed"):
                 psycopg.connect(address, password="wrong")
+
+
+SEVERAL_DATABASES = r"""
+CREATE DATABASE flows;
+SELECT 'CREATE DATABASE "Big-1"' WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = 'Big-1')\gexec
+GRANT ALL PRIVILEGES ON DATABASE flows, "Big-1" TO acme;
+COMMENT ON DATABASE flows IS 'Flows';
+\c flows;
+CREATE EXTENSION citext;
+CREATE TABLE steps AS SELECT 1 AS step;
+\connect "Big-1"
+CREATE TABLE steps AS SELECT 2 AS step;
+\c flows
+INSERT INTO steps VALUES (3 / {divisor});
+"""
+
+
+@pytest.mark.skipif(not shutil.which("pgbouncer"), reason="PgBouncer is not installed")
+def test_several_databases_are_initialized_served_confined_and_deleted(server: Server, tmp_path: Path) -> None:
+    def plan(divisor: int) -> dict[str, Any]:
+        (tmp_path / "init.sql").write_text(SEVERAL_DATABASES.format(divisor=divisor))
+        return application("many", {"extensions": ["hstore"]}, init_files=[tmp_path / "init.sql"])
+
+    (broken,), (fixed,) = databases([plan(0)], 3), databases([plan(1)], 3)
+    preview = apply(server, check=True, **fixed)["changes"]
+    failed = apply(server, **broken)
+    assert "init.sql (part 2) failed in app4_many_flows: division by zero" in failed["msg"]
+    assert failed["changes"] + apply(server, **fixed)["changes"] == preview
+    assert not apply(server, **fixed)["changed"]
+
+    assert "msg" not in apply(server, "app_shop")
+    for user, database in (("app_shop", "app4_many_flows"), ("app_many", "app_shop"), ("app_many", "postgres")):
+        with pytest.raises(psycopg.OperationalError, match=r"pg_hba\.conf rejects"):
+            query(server, user, database, "SELECT 1")
+    taken = apply(server, "app_shop", additional_databases=[{"name": "app4_many_flows"}, {"name": "template1"}])
+    assert taken["msg"].count("does not belong to app_shop") == 2
+
+    with pgbouncer(server, plan(1)["stores"]["postgresql"]) as port, ExitStack() as stack:
+        main, flows, big = (
+            stack.enter_context(psycopg.connect(f"postgresql://acme:secret@127.0.0.1:{port}/{name}"))
+            for name in ("acme", "flows", "Big-1")
+        )
+        assert [each.execute("TABLE steps").fetchall() for each in (flows, big)] == [[(1,), (3,)], [(2,)]]
+        types = "SELECT to_regtype('hstore')::text, to_regtype('citext')::text"
+        assert [each.execute(types).fetchone() for each in (main, flows)] == [("hstore", None), ("hstore", "citext")]
+        with pytest.raises(psycopg.OperationalError, match="too many connections for role"):
+            query(server, "app_many", "app4_many_flows", "SELECT 1")
+
+    assert not apply(server, "app_many", connection_limit=3)["changed"]  # unlisted databases stay
+    assert len(apply(server, "app_many", state="absent")["changes"]) == 6
+    names = query(server, "postgres", "postgres", "SELECT datname FROM pg_database UNION SELECT rolname FROM pg_roles")
+    assert [name for (name,) in names if "many" in name] == []
+
+
+def test_the_previous_hba_rules_suffice_for_one_database_only(server: Server) -> None:
+    write_hba(server, [rule.replace("samerole", "sameuser") for rule in application_rules()])
+    try:
+        assert "msg" not in apply(server, "app_shop")
+        result = apply(server, "app_shop", additional_databases=[{"name": "app4_shop_flows"}])
+    finally:
+        write_hba(server, application_rules())
+    assert "Run sutazai.platform.site" in result["msg"]
+    assert not result["changed"]
 
 
 @pytest.mark.skipif(not shutil.which("pgbouncer"), reason="PgBouncer is not installed")

@@ -15,6 +15,7 @@ from .report import Service, setting
 URL = re.compile(r"(?<![\w+])[a-z][a-z0-9+]*://[^\s\"',;]+")
 HOST_AND_PORT = re.compile(r"[\w.-]+:\d+")
 UNSUPPORTED_SCHEMES = re.compile(r"rediss|amqps|https|neo4j.*|bolt\+s.*")
+UNKNOWN_DATABASE = "a database that neither an init file nor postgresql.databases names"
 LOOPBACK = ("localhost", "127.0.0.1")
 
 
@@ -46,7 +47,7 @@ def mismatch(url: SplitResult, kind: str, store: Mapping[str, Any]) -> str:
     if kind in ("postgresql", "rabbitmq"):
         needs["a second user"] = differs(url.username, store["client_user"])
     if kind == "postgresql":
-        needs["a second database"] = differs(path, store["client_database"])
+        needs[UNKNOWN_DATABASE] = all(differs(path, name) for name in store["databases"])
         needs["TLS"] = query.get("sslmode", [""])[0].startswith(("require", "verify"))
     elif kind == "rabbitmq":
         needs["a second virtual host"] = differs(path, store["client_vhost"])
@@ -75,14 +76,17 @@ def check_stores(service: Service, stores: Mapping[str, Mapping[str, Any]]) -> N
         if not kind or not (need := mismatch(url, kind, stores[kind])):
             continue
         name = stores[kind]["names"][0]
-        why = f"{place} needs {need}, which the platform's {kind} does not offer."
+        why, fix = f"{place} needs {need}, which the platform's {kind} does not offer.", "Change the address"
+        if need == UNKNOWN_DATABASE:
+            why = f"{place} needs {need}."
+            fix = f"Create the database with {setting(postgresql={'databases': [unquote(url.path[1:])]})}"
         if service.settings.get("stores", {}).get(name) == kind:
             service.warn(f"may not reach {name}. {why}")
         else:
             service.problem(
                 "environment",
                 why,
-                f"Change the address, or run the container with {setting(stores={name: 'none'})}. If the service "
+                f"{fix}, or run the container with {setting(stores={name: 'none'})}. If the service "
                 f"does not use this address, confirm the platform's store with {setting(stores={name: kind})}.",
             )
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import re
 
 NAME = re.compile(r"[a-z](?:[a-z0-9-]{0,18}[a-z0-9])?")
@@ -16,3 +17,14 @@ def prefixed(application: str) -> str:
 def database_name(application: str) -> str:
     """The application's role and database in PostgreSQL."""
     return prefixed(application).replace("-", "_")
+
+
+def additional_database_name(application: str, client_name: str) -> str:
+    """A name that needs no quotes and fits PostgreSQL's 63 bytes, such as app4_shop_flows.
+
+    The number is the length of the application's name. It separates `b_c` of the application `a` from `c` of `a-b`.
+    """
+    name = f"app{len(application)}_{application.replace('-', '_')}_{client_name}"
+    if re.fullmatch(r"[a-z0-9_]{1,63}(?<!_[0-9a-f]{12})", name):
+        return name
+    return re.sub(r"[^a-z0-9]", "_", name.lower())[:50] + "_" + hashlib.sha256(name.encode()).hexdigest()[:12]

@@ -9,6 +9,7 @@ import shlex
 from collections.abc import Mapping
 from typing import Any
 
+from ..postgresql.application_settings import real_names
 from .mounts import Directories, content, may_leave_controller
 from .names import database_name, prefixed
 from .report import Service, setting
@@ -26,6 +27,12 @@ IMAGES = {
     "ollama/ollama": "ollama",
     "neo4j": "neo4j",
     "qdrant/qdrant": "qdrant",
+}
+# The last part of an image's name. These servers can have other features, variables or commands than the platform's.
+SIMILAR_IMAGES = {
+    **{kind: kind for kind in KINDS},
+    **dict.fromkeys(("valkey", "keydb", "dragonfly", "redict", "redis-stack", "redis-stack-server"), "redis"),
+    **dict.fromkeys(("postgres", "pgvector", "postgis", "timescaledb", "timescaledb-ha", "paradedb"), "postgresql"),
 }
 SERVER_COMMANDS = ("redis-server", "postgres", "rabbitmq-server", "serve", "neo4j", "./qdrant")
 PORT_VARIABLES = {"postgresql": "PGPORT", "rabbitmq": "RABBITMQ_NODE_PORT", "qdrant": "QDRANT__SERVICE__HTTP_PORT"}
@@ -65,6 +72,12 @@ def kind_of(service: Service) -> str:
         return str(chosen)
     kind = IMAGES.get(repository(service), "none")
     if kind == "none":
+        if similar := SIMILAR_IMAGES.get(os.path.basename(repository(service))):
+            service.warn(
+                f"resembles {similar}, but runs as a container without failover. If the platform's {similar} has the "
+                f"features that you need, set {setting(stores={service.name: similar})}. "
+                f"Otherwise, set {setting(stores={service.name: 'none'})}."
+            )
         return kind
     program = os.path.basename((command(service) or ["-"])[0])
     is_server = program.startswith("-") or program in map(os.path.basename, SERVER_COMMANDS)
@@ -135,7 +148,7 @@ def postgresql(service: Service, directories: Directories) -> dict[str, Any]:
         service.problem("environment", "PostgreSQL has no password for its clients.", f"Set it with {login}.")
     extensions = ["vector"] if repository(service) in VECTOR_IMAGES else []
     name = database_name(service.report.application)
-    return {
+    result = {
         "client_user": user,
         "client_password": password,
         "trust": trust,
@@ -145,6 +158,8 @@ def postgresql(service: Service, directories: Directories) -> dict[str, Any]:
         "extensions": list(dict.fromkeys(extensions + service.settings.get("postgresql", {}).get("extensions", []))),
         "init_files": init_files(service, directories),
     }
+    application = {"name": service.report.application, "settings": service.settings, "stores": {"postgresql": result}}
+    return {**result, "databases": real_names(application)}
 
 
 def store(service: Service, kind: str, slot: int, directories: Directories) -> dict[str, Any]:

@@ -1,5 +1,5 @@
 # Apache License 2.0 (see LICENSE)
-"""Creates and deletes the role and the database of an application, which have the same name."""
+"""Creates and deletes an application's role, its main database of the same name, and its additional databases."""
 
 from __future__ import annotations
 
@@ -18,6 +18,9 @@ Database = Mapping[str, Any]
 GROUP = "sutazai_applications"
 # A new database's comment starts with this text and lists the completed scripts, until all scripts have run.
 INITIALIZING = "Initializing. Completed init files: "
+# With `samerole`, pg_hba.conf admits the members of the role that has a database's name. Each additional database has
+# such a role, with this comment.
+ACCESS_ROLE = "Admits an application to the database of the same name."
 
 
 def _identifier(name: str) -> str:
@@ -27,6 +30,10 @@ def _identifier(name: str) -> str:
 def _progress(name: str, completed: list[str]) -> str:
     text = (INITIALIZING + json.dumps(completed)).replace("\\", "\\\\").replace("'", "''")
     return f"COMMENT ON DATABASE {_identifier(name)} IS E'{text}'"
+
+
+def _extensions_by_database(database: Database) -> dict[str, Sequence[str]]:
+    return {each["name"]: each["extensions"] for each in (database, *database["additional_databases"])}
 
 
 class Cluster:
@@ -58,6 +65,15 @@ class Cluster:
         rows = self.session.rows("SELECT pg_get_userbyid(datdba)::text FROM pg_database WHERE datname = %s", (name,))
         return str(rows[0][0]) if rows else ""
 
+    def _access_roles(self, owner: str) -> list[str]:
+        query = """SELECT DISTINCT pg_get_userbyid(roleid)::text FROM pg_auth_members
+                   WHERE pg_get_userbyid(member) = %s AND shobj_description(roleid, 'pg_authid') = %s ORDER BY 1"""
+        return [row[0] for row in self.session.rows(query, (owner, ACCESS_ROLE))]
+
+    def admits_additional_databases(self) -> bool:
+        query = "SELECT 1 FROM pg_hba_file_rules WHERE %s = ANY (user_name) AND database = '{samerole}'"
+        return bool(self.session.rows(query, (f"+{GROUP}",)))
+
     def confines_applications(self) -> bool:
         """Whether pg_hba.conf keeps the applications out of other databases, to which PUBLIC may connect."""
         query = """SELECT DISTINCT type FROM pg_hba_file_rules
@@ -71,7 +87,16 @@ class Cluster:
             name = database["name"]
             if (self._role_exists(name) and name not in members) or self._owner(name) not in ("", name):
                 yield f"The role or database {name} exists, but does not belong to an application. Rename it or the application."
-            for extension in sorted(set(database["extensions"]) - available - set(expected_extensions)):
+            extensions, own = _extensions_by_database(database), self._access_roles(name)
+            for other in sorted({*extensions, *own} - {name}):
+                owner = self._owner(other)
+                if owner not in ("", name) or (other not in own and (owner or self._role_exists(other))):
+                    yield f"The role or database {other} exists, but does not belong to {name}. Rename it."
+            for script in database["scripts"]:
+                if (script["database"] or name) not in extensions:
+                    yield f"The script {script['name']} needs {script['database']}. Add it to additional_databases."
+            needed = {extension for each in extensions.values() for extension in each}
+            for extension in sorted(needed - available - set(expected_extensions)):
                 remedy = "Debian packages pgvector from Debian 13 on. " if extension == "vector" else ""
                 yield (
                     f"The extension {extension} of {name} is not available. {remedy}Install it on every PostgreSQL "
@@ -90,30 +115,41 @@ class Cluster:
                 "application_postgresql_max_connections."
             )
 
-    def delete(self, name: str) -> Iterator[str]:
-        if self._owner(name):
+    def delete(self, owner: str) -> Iterator[str]:
+        """The owner is dropped last, so that the next run finds whatever an interrupted run has left."""
+        names = [*self._access_roles(owner), owner]
+        for name in filter(self._owner, names):
             self._change(f"DROP DATABASE {_identifier(name)} WITH (FORCE)")
             yield f"drop the database {name}"
-        if self._role_exists(name):
+        for name in filter(self._role_exists, names):
             self._change(f"DROP ROLE {_identifier(name)}")
             yield f"drop the role {name}"
 
     def create(self, database: Database) -> Iterator[str]:
-        name = database["name"]
-        yield from self._role(name, database["password"], database["connection_limit"])
+        owner = database["name"]
+        yield from self._role(owner, database["password"], database["connection_limit"])
+        for name, extensions in _extensions_by_database(database).items():
+            yield from self._database(name, owner, extensions)
+        yield from self._scripts(database)
+
+    def _database(self, name: str, owner: str, extensions: Sequence[str]) -> Iterator[str]:
+        if name != owner and not self._role_exists(name):
+            self._change(
+                f"CREATE ROLE {_identifier(name)} NOLOGIN ROLE {_identifier(owner)}",
+                f"COMMENT ON ROLE {_identifier(name)} IS '{ACCESS_ROLE}'",
+            )
+            yield f"admit {owner} to {name}"
         usable = self.session.rows("SELECT 1 FROM pg_database WHERE datname = %s AND datallowconn", (name,))
         if not usable:
-            self._open_database(name)
+            self._open_database(name, owner)
             yield f"create the database {name}"
             if self.check_mode:
-                yield from (f"create the extension {extension} in {name}" for extension in database["extensions"])
-                yield from (f"run {script['name']} in {name}" for script in database["scripts"])
+                yield from (f"create the extension {extension} in {name}" for extension in extensions)
                 return
         if self.session.rows("SELECT has_database_privilege('public', %s, 'CONNECT')", (name,))[0][0]:
             self._change(f"REVOKE ALL ON DATABASE {_identifier(name)} FROM PUBLIC")
             yield f"revoke the privileges of PUBLIC on {name}"
-        yield from self._extensions(name, database["extensions"])
-        yield from self._scripts(database)
+        yield from self._extensions(name, extensions)
 
     def _role(self, name: str, password: str, limit: int) -> Iterator[str]:
         attributes = (
@@ -134,12 +170,13 @@ class Cluster:
             self._change(f"ALTER ROLE {_identifier(name)} {attributes}")
             yield f"update the role {name} with at most {limit} connections"
 
-    def _open_database(self, name: str) -> None:
+    def _open_database(self, name: str, owner: str) -> None:
         # CREATE DATABASE cannot be part of a transaction, so the database stays closed until it is private and marked.
         quoted = _identifier(name)
         if not self._owner(name):
             self._change(
-                f"CREATE DATABASE {quoted} OWNER {quoted} TEMPLATE template0 ENCODING 'UTF8' ALLOW_CONNECTIONS false"
+                f"CREATE DATABASE {quoted} OWNER {_identifier(owner)} "
+                "TEMPLATE template0 ENCODING 'UTF8' ALLOW_CONNECTIONS false"
             )
         # Only a new database has default privileges. One that an operator has closed must not run its scripts again.
         new = self.session.rows("SELECT 1 FROM pg_database WHERE datname = %s AND datacl IS NULL", (name,))
@@ -160,25 +197,29 @@ class Cluster:
                     yield f"create the extension {extension} in {name}"
 
     def _scripts(self, database: Database) -> Iterator[str]:
-        name = database["name"]
-        query = "SELECT coalesce(shobj_description(oid, 'pg_database'), '') FROM pg_database WHERE datname = %s"
-        comment = self.session.rows(query, (name,))[0][0]
-        if not comment.startswith(INITIALIZING):
-            return
-        completed = json.loads(comment.removeprefix(INITIALIZING))
+        # In check mode, a new database is still missing or has default privileges.
+        query = """SELECT coalesce(shobj_description(oid, 'pg_database'), '') FROM pg_database
+                   WHERE datname = %s AND (datallowconn OR datacl IS NOT NULL)"""
+        completed: dict[str, list[str]] = {}
+        for name in _extensions_by_database(database):
+            rows = self.session.rows(query, (name,))
+            if not rows or rows[0][0].startswith(INITIALIZING):
+                completed[name] = json.loads(rows[0][0].removeprefix(INITIALIZING)) if rows else []
         for script in database["scripts"]:
-            if script["name"] not in completed:
-                completed.append(script["name"])
+            name = script["database"] or database["name"]
+            if name in completed and script["name"] not in completed[name]:
+                completed[name].append(script["name"])
                 if not self.check_mode:
-                    self._run_script(database, script, _progress(name, completed))
+                    self._run_script(database, name, script, _progress(name, completed[name]))
                 yield f"run {script['name']} in {name}"
-        self._change(f"COMMENT ON DATABASE {_identifier(name)} IS NULL")
-        yield f"mark {name} as initialized"
+        for name in completed:
+            self._change(f"COMMENT ON DATABASE {_identifier(name)} IS NULL")
+            yield f"mark {name} as initialized"
 
-    def _run_script(self, database: Database, script: Mapping[str, str], record: str) -> None:
+    def _run_script(self, database: Database, name: str, script: Mapping[str, str], record: str) -> None:
         # A login of its own, because a script could undo SET ROLE.
-        name = database["name"]
-        login = {"user": name, "dbname": name, "password": database["password"], "client_encoding": "UTF8"}
+        owner = database["name"]
+        login = {"user": owner, "dbname": name, "password": database["password"], "client_encoding": "UTF8"}
         with closing(Session(**self.address, **login)) as session:
             try:
                 with session.transaction():
@@ -188,6 +229,6 @@ class Cluster:
                 # The full message quotes the script, which may contain secrets.
                 reason = error.diag.message_primary or type(error).__name__
                 raise DatabaseError(
-                    f"The init file {script['name']} failed in {name}: {reason}. It runs as the role {name}, which is "
+                    f"The init file {script['name']} failed in {name}: {reason}. It runs as the role {owner}, which is "
                     "not a superuser. Fix the file or list it in postgresql.skip_init_files, and run the playbook again."
                 ) from error

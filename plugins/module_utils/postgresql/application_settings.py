@@ -4,17 +4,20 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from ..applications.names import database_name
+from ..applications.names import additional_database_name, database_name
 from . import init_scripts
 
 Application = Mapping[str, Any]
 
-KEYS = ("extensions", "ignore_startup_parameters", "max_connections", "skip_init_files")
+KEYS = ("databases", "extensions", "ignore_startup_parameters", "max_connections", "skip_init_files")
 _NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}")
+_RESERVED_DATABASES = ("pgbouncer", "template0", "template1")
 _PARAMETER = re.compile(r"[A-Za-z_][A-Za-z0-9_.]*")
 
 
@@ -28,26 +31,48 @@ def _init_files(application: Application) -> list[Path]:
     return [path for path in paths if path.name not in skipped]
 
 
-def _scripts(application: Application) -> list[tuple[str, str]]:
-    """Each init file's name and text. The names must differ, because a completed script is recorded by its name."""
-    paths = _init_files(application)
+def real_names(application: Application) -> dict[str, str]:
+    """Each database's name in the cluster, by the name that clients use. `problems` reports what is skipped here."""
+    store, names = application["stores"]["postgresql"], []
+    if not any(_setting_problems(_settings(application))):
+        names += _settings(application).get("databases", [])
+        for path in _init_files(application):
+            if path.suffix == ".sql":
+                with suppress(OSError, UnicodeDecodeError):
+                    names += init_scripts.created_databases(path.read_text(encoding="utf-8-sig"))
+    main = {store["client_database"]: store["database"]}
+    return main | {name: additional_database_name(application["name"], name) for name in names if name not in main}
+
+
+def _scripts(application: Application) -> Iterator[dict[str, str]]:
+    """The init files' parts. Their names must differ within a database, which records completed scripts by name."""
+    store, paths = application["stores"]["postgresql"], _init_files(application)
     names = [path.name for path in paths]
-    return [
-        (path.name if names.count(path.name) == 1 else f"{path.name} ({number})", path.read_text(encoding="utf-8-sig"))
-        for number, path in enumerate(paths, 1)
-    ]
+    for number, path in enumerate(paths, 1):
+        name = path.name if names.count(path.name) == 1 else f"{path.name} ({number})"
+        seen: Counter[str] = Counter()
+        for database, sql in init_scripts.parts(path.read_text(encoding="utf-8-sig"), store):
+            seen[database] += 1
+            part = f" (part {seen[database]})" if seen[database] > 1 else ""
+            yield {"name": name + part, "database": store["databases"][database], "sql": sql}
 
 
 def _script_problem(application: Application, path: Path) -> str:
+    store = application["stores"]["postgresql"]
     if path.suffix != ".sql":
-        return "is not a .sql file"
+        return "is not a .sql file. If it creates databases, list them in postgresql.databases"
     try:
-        script = init_scripts.adapted(path.read_text(encoding="utf-8-sig"), application["stores"]["postgresql"])
+        parts = init_scripts.parts(path.read_text(encoding="utf-8-sig"), store)
     except (OSError, UnicodeDecodeError) as error:
         return f"cannot be read as UTF-8 text ({type(error).__name__})"
-    if "dblink" in init_scripts.extensions(script) and "dblink" not in _settings(application).get("extensions", []):
-        return "creates dblink, whose connections bypass `egress`. To allow that, list it in postgresql.extensions"
-    return init_scripts.problem(script)
+    for database, sql in parts:
+        if database not in store["databases"]:
+            return f"connects to the database {database}, which neither an init file nor postgresql.databases creates"
+        if "dblink" in init_scripts.extensions(sql) and "dblink" not in _settings(application).get("extensions", []):
+            return "creates dblink, whose connections bypass `egress`. To allow that, list it in postgresql.extensions"
+        if problem := init_scripts.problem(sql):
+            return problem
+    return ""
 
 
 def _setting_problems(settings: Any) -> Iterator[str]:
@@ -71,12 +96,18 @@ def _store_problems(application: Application) -> Iterator[str]:
     for variable, name in (("POSTGRES_USER", store["client_user"]), ("POSTGRES_DB", store["client_database"])):
         if not _NAME.fullmatch(name) or name == "pgbouncer":
             yield f"{variable} is {name!r}. Use at most 63 letters, digits, '_', '.' and '-', and not 'pgbouncer'."
+    for name in store["databases"]:
+        if name != store["client_database"] and (not _NAME.fullmatch(name) or name in _RESERVED_DATABASES):
+            yield (
+                f"postgresql.databases or an init file names the database {name!r}. Use at most 63 letters, digits, "
+                f"'_', '.' and '-', and none of {', '.join(_RESERVED_DATABASES)}."
+            )
     if not store["trust"] and not re.fullmatch(r"[^\r\n\0]+", store["client_password"]):
         yield "POSTGRES_PASSWORD is empty or has several lines. Set it to one line of text."
     for path in _init_files(application):
         if problem := _script_problem(application, path):
             yield (
-                f"the init file {path} {problem}. Only plain SQL for the application's own database can run. "
+                f"the init file {path} {problem}. Only plain SQL for the application's own databases can run. "
                 f"Change the file, or set postgresql: {{skip_init_files: [{path.name}]}}."
             )
 
@@ -119,17 +150,20 @@ def databases(applications: Sequence[Application], max_connections: int) -> list
     ]
     for application in _with_database(applications):
         store = application["stores"]["postgresql"]
-        scripts = _scripts(application)
-        extensions = [*store["extensions"], *_settings(application).get("extensions", [])]
-        extensions += [extension for _name, sql in scripts for extension in init_scripts.extensions(sql)]
+        scripts = list(_scripts(application))
+        shared = [*store["extensions"], *_settings(application).get("extensions", [])]
+        extensions = {name: dict.fromkeys(shared) for name in store["databases"].values()}
+        for script in scripts:
+            extensions[script["database"]].update(dict.fromkeys(init_scripts.extensions(script["sql"])))
         result.append(
             {
                 "name": store["database"],
                 "state": "present",
                 "password": store["password"],
                 "connection_limit": limits[application["name"]],
-                "extensions": list(dict.fromkeys(extensions)),
-                "scripts": [{"name": name, "sql": init_scripts.adapted(sql, store)} for name, sql in scripts],
+                "extensions": list(extensions.pop(store["database"])),
+                "additional_databases": [{"name": name, "extensions": list(each)} for name, each in extensions.items()],
+                "scripts": scripts,
             }
         )
     return result

@@ -10,7 +10,8 @@
       ansible.builtin.set_fact:
         __application_postgresql_needed: "{{ __application_postgresql_databases | length > 0 }}"
         __application_postgresql_pgvector: >-
-          {{ 'vector' in __application_postgresql_databases | map(attribute='extensions', default=[]) | flatten and not __application_postgresql_bookworm }}
+          {{ 'vector' in (__application_postgresql_databases + __application_postgresql_databases | map(attribute='additional_databases', default=[]) | flatten)
+             | map(attribute='extensions', default=[]) | flatten and not __application_postgresql_bookworm }}
 
     # Also with --limit, because any member can become the leader.
     - name: Install pgvector on every member

@@ -4,14 +4,19 @@
   when: __application_postgresql_stores is not defined
 
 # PgBouncer closes connections to a replica, so a result comes from the leader.
-- name: Run a test query through each application's PgBouncer
+- name: Run a test query in each database through its application's PgBouncer
   community.postgresql.postgresql_query:
-    login_unix_socket: "{{ __application_postgresql_socket_directory }}/{{ item }}"
-    login_user: "{{ __application_postgresql_stores[item].client_user }}"
-    login_password: "{{ __application_postgresql_stores[item].client_password }}"
-    login_db: "{{ __application_postgresql_stores[item].client_database }}"
+    login_unix_socket: "{{ __application_postgresql_socket_directory }}/{{ item.gateway }}"
+    login_user: "{{ __application_postgresql_stores[item.gateway].client_user }}"
+    login_password: "{{ __application_postgresql_stores[item.gateway].client_password }}"
+    login_db: "{{ item.database }}"
     query: SELECT 1
-  loop: "{{ __application_postgresql_stores | list }}"
+  loop: >-
+    {%- set found = [] -%}
+    {%- for gateway, store in __application_postgresql_stores.items() -%}
+    {%- for name in store.databases %}{% set _ = found.append({'gateway': gateway, 'database': name}) %}{% endfor -%}
+    {%- endfor -%}
+    {{ found }}
   register: __application_postgresql_query
   until: __application_postgresql_query is succeeded
   retries: "{{ 0 if ansible_check_mode else application_postgresql_health_timeout_seconds | int // 5 }}"

@@ -39,11 +39,11 @@ __patroni_hba_default: >-
 __patroni_metrics_users: "{{ [{'name': 'sutazai_metrics', 'connection_limit': 5}] if groups['monitoring'] | default([]) else [] }}"
 __patroni_hba_metrics: "{{ ['local postgres sutazai_metrics peer map=metrics'] if __patroni_metrics_users else [] }}"
 
-# PUBLIC may connect to most databases, so these rules confine each application's role to the database of the same name.
+# PUBLIC may connect to most databases, so these rules confine each application to the databases that are named after its roles.
 __patroni_hba_applications: >-
-  {{ patroni_hba_application_sources | map('regex_replace', '^', 'hostssl sameuser +sutazai_applications ')
+  {{ patroni_hba_application_sources | map('regex_replace', '^', 'hostssl samerole +sutazai_applications ')
      | map('regex_replace', '$', ' scram-sha-256') | list
-     + ['local sameuser +sutazai_applications scram-sha-256', 'local all +sutazai_applications reject', 'host all +sutazai_applications all reject']
+     + ['local samerole +sutazai_applications scram-sha-256', 'local all +sutazai_applications reject', 'host all +sutazai_applications all reject']
      if patroni_hba_application_sources else [] }}
 
 # The kept configuration in Consul: what all members share. Per-host settings are in config.yml.

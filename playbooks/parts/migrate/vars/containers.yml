@@ -35,9 +35,13 @@ __migration_docker_servers: >-
 __migration_mismatches: >-
   {%- set stores, problems = __migration_target.stores, {} -%}
   {%- if 'postgresql' in stores and 'postgresql' in __migration_configured -%}
-  {%- set database = {'name': stores.postgresql.client_database, 'new_name': stores.postgresql.database} -%}
-  {%- if not __migration_postgresql_databases | selectattr('name', 'eq', database.name) | selectattr('new_name', 'eq', database.new_name) -%}
-  {%- set _ = problems.update(postgresql='Add ' ~ database | to_json ~ ' to migration_postgresql_databases of the host in legacy_postgresql.') -%}
+  {%- set missing = [] -%}
+  {%- for name, new_name in stores.postgresql.databases.items()
+      if not __migration_postgresql_databases | selectattr('name', 'eq', name) | selectattr('new_name', 'eq', new_name) | list -%}
+  {%- set _ = missing.append({'name': name, 'new_name': new_name} | to_json) -%}
+  {%- endfor -%}
+  {%- if missing -%}
+  {%- set _ = problems.update(postgresql='Add ' ~ missing | join(', ') ~ ' to migration_postgresql_databases of the host in legacy_postgresql.') -%}
   {%- endif -%}
   {%- endif -%}
   {%- if 'rabbitmq' in stores and 'rabbitmq' in __migration_configured -%}
@@ -61,6 +65,10 @@ __migration_mismatches: >-
 # One store relay for each store that both the application and the migration have. __migration_target is the application's plan.
 __migration_relay_directory: /etc/sutazai/store-relay
 __migration_swarm_hosts: "{{ (groups['swarm_managers'] + groups['agents'] | default([])) | unique }}"
+# The databases switch in their listed order. The relay follows the application's last one, so that all are writable when the clients reconnect.
+__migration_relay_database: >-
+  {{ __migration_postgresql_databases | map(attribute='name') | select('in', __migration_target.stores.postgresql.databases) | list | last
+     | default(__migration_target.stores.postgresql.client_database) }}
 __migration_relays: >-
   {%- set found = [] -%}
   {%- set network = __migration_target.network -%}
@@ -70,7 +78,7 @@ __migration_relays: >-
   {%- set _ = found.append({
         'name': __migration_target.name ~ '-' ~ kind, 'kind': kind, 'network': network, 'client_port': store.port, 'listen': [network.gateway, port],
         'sides': {'old': [old.address, old.port], 'new': [network.gateway, 15432 if kind == 'postgresql' else store.port]},
-        'login': {'user': store.client_user, 'password': store.client_password, 'dbname': store.client_database} if kind == 'postgresql'
+        'login': {'user': store.client_user, 'password': store.client_password, 'dbname': __migration_relay_database} if kind == 'postgresql'
                  else {'password': store.client_password | default('')}}) -%}
   {%- endfor -%}
   {{ found }}

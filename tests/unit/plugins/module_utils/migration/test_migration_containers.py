@@ -3,7 +3,11 @@
 from __future__ import annotations
 
 import pytest
+from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.containers import Host
+
+from tests.unit.roles.rendering import ROLES
 
 HOST = "10.0.0.5"
 POSTGRESQL = {"component": "postgresql", "address": HOST, "port": 5432}
@@ -119,3 +123,25 @@ def test_another_project_with_the_same_service_name_blocks():
 
 def test_a_published_port_that_nothing_forwards_blocks():
     assert statuses([container("frontend", 8501)], services=["frontend"])["frontend:8501"] == "blocking"
+
+
+def test_every_database_of_the_application_must_be_migrated():
+    path = ROLES.parent / "playbooks/parts/migrate/vars/containers.yml"
+    store = {"client_database": "acme", "databases": {"acme": "app_shop", "flows": "app4_shop_flows"}}
+
+    def value(name, **new_names):
+        variables = DataLoader().load_from_file(str(path), trusted_as_template=True) | {
+            "__migration_application": "shop",
+            "__migration_configured": ["postgresql"],
+            "__migration_target": {"stores": {"postgresql": store}},
+            "__migration_postgresql_databases": [{"name": old, "new_name": new} for old, new in new_names.items()],
+        }
+        return Templar(DataLoader(), variables).template(variables[name])
+
+    for wrong in ({}, {"flows": "flows"}):
+        (entry,) = value("__migration_mismatches", acme="app_shop", **wrong)
+        assert entry["status"] == "blocking"
+        assert 'Add {"name": "flows", "new_name": "app4_shop_flows"} to' in entry["reason"]
+    assert value("__migration_mismatches", **store["databases"]) == []
+    assert value("__migration_relay_database", **store["databases"], reports="reports") == "flows"
+    assert value("__migration_relay_database", reports="reports") == "acme"
