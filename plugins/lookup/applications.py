@@ -35,7 +35,7 @@ RETURN = r"""
 _raw:
   description:
     - One dictionary for each application, with C(name), C(state), C(delete_data), C(slot), C(settings), C(warnings), C(network),
-      C(image_archives), C(stores) and C(services). An absent application has no stores and no services.
+      C(image_archives), C(stores), C(volumes) and C(services). An absent application has no stores, volumes or services.
   type: list
   elements: dict
 """

@@ -48,7 +48,10 @@ def planned(
         inventory_directory=inventory_directory(variables),
         state_directory=Path(str(state_directory)).expanduser() if state_directory else None,
         subnet=str(subnet or DEFAULT_SUBNET),
-        groups={name: bool(variables.get("groups", {}).get(name)) for name in ("agents", "logs", *GROUPS.values())},
+        groups={
+            name: bool(variables.get("groups", {}).get(name))
+            for name in ("agents", "logs", "volumes", *GROUPS.values())
+        },
     )
     # Each task runs in a new child of the run's process. Ansible deletes this private directory when the run ends.
     inputs = repr((os.getppid(), entries, platform))

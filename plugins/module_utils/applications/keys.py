@@ -16,7 +16,7 @@ MAPPED = frozenset(
         *("volumes", "tmpfs", "shm_size", "secrets", "configs", "read_only", "use_api_socket", "privileged"),
         *("cap_add", "cap_drop", "security_opt", "sysctls", "ulimits", "stop_signal", "stop_grace_period", "tty"),
         *("stdin_open", "scale", "cpus", "mem_limit", "mem_reservation", "pids_limit", "gpus", "restart"),
-        *("models", "platform"),
+        *("models", "platform", "pull_policy", "deploy.endpoint_mode"),
         *("logging.driver", "logging.options", "deploy.mode", "deploy.replicas", "deploy.labels"),
         *(f"build.{key}" for key in ("context", "dockerfile", "dockerfile_inline", "args", "target")),
         *(f"healthcheck.{key}" for key in ("test", "interval", "timeout", "retries", "start_period", "disable")),
@@ -30,7 +30,7 @@ MAPPED = frozenset(
 )
 HARMLESS = frozenset(
     (
-        *("expose", "profiles", "env_file", "label_file", "develop", "attach", "pull_policy", "deploy.endpoint_mode"),
+        *("expose", "profiles", "env_file", "label_file", "develop", "attach"),
         *("build.cache_from", "build.cache_to", "build.tags", "build.labels"),
         *(f"deploy.restart_policy.{key}" for key in ("condition", "max_attempts", "window")),
     )

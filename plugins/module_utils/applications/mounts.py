@@ -4,22 +4,17 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from ..common.problems import name_list
 from .report import Service, setting
+from .volumes import Volumes, inside, is_folder, looks_like_data
 
 DOCKER_SOCKETS = ("/var/run/docker.sock", "/run/docker.sock")
 TIME_ZONE_FILE = "/etc/localtime"
-SHARED_FILE_SYSTEMS = ("nfs", "nfs4", "cifs")
-# Matches data/x and app_data, but not data-pipeline.
-DATA_NAME = re.compile(
-    r"(^|[/_.-])((pg)?data(base)?s?|db|sqlite3?|logs?|storage|cache|uploads?|outputs?|backups?|state|shared|"
-    r"workspaces?|volumes?|models|results|reports|tmp)($|/)",
-    re.IGNORECASE,
-)
 # The Swarm's limit for a secret. Docker 20.10 has the same limit for a config.
 FILE_LIMIT_BYTES = 500 * 1024
 UNITS = {"": 1, "k": 2**10, "m": 2**20, "g": 2**30}
@@ -39,10 +34,6 @@ class Mounts:
     swarm: list[dict[str, Any]] = field(default_factory=list)
     files: list[dict[str, str]] = field(default_factory=list)
     pinned: list[str] = field(default_factory=list)
-
-
-def inside(path: str | Path, parents: Iterable[str | Path]) -> bool:
-    return any(Path(os.path.normpath(path)).is_relative_to(parent) for parent in parents)
 
 
 def may_leave_controller(service: Service, key: str, source: str, directories: Directories) -> bool:
@@ -69,19 +60,49 @@ def may_leave_controller(service: Service, key: str, source: str, directories: D
     return True
 
 
-def looks_like_data(source: str, target: str, project: Path) -> bool:
-    if os.path.isdir(source):
-        if not any(not name.startswith(".git") and name != ".keep" for name in os.listdir(source)):
-            return True
-        names = (os.path.relpath(source, project), os.path.basename(target))
-        return target.startswith("/var/lib/") or any(DATA_NAME.search(name) for name in names)
-    return source.endswith((".db", ".sqlite", ".sqlite3", ".log")) or os.path.getsize(source) == 0
+def as_volume(source: str, volumes: Volumes) -> str:
+    """The override that replaces all bind mounts of a folder with one named volume."""
+
+    def name_of(folder: str) -> str:
+        return re.sub(r"[^a-z0-9]+", "-", f"{os.path.relpath(folder, volumes.project)}-volume".lower()).strip("-")
+
+    name = name_of(source)
+    namesakes = sorted({other for _service, other, _mount in volumes.binds if name_of(other) == name})
+    name += f"-{namesakes.index(source) + 1}" if len(namesakes) > 1 else ""
+    services: dict[str, Any] = {}
+    for service, other, mount in volumes.binds:
+        if other == source:
+            text = f"{name}:{mount['target']}{':ro' if mount.get('read_only') else ''}"
+            services.setdefault(service, {"volumes": []})["volumes"].append(text)
+    return setting(services=services, volumes={name: {}})
 
 
-def as_volume(service: Service, path: str, target: str) -> str:
-    """The override that replaces a bind mount. Mounts of the same path get the same volume."""
-    name = re.sub(r"[^a-z0-9]+", "-", f"{path}-volume".lower()).strip("-")
-    return setting(services={service.name: {"volumes": [f"{name}:{target}"]}}, volumes={name: {}})
+def folder_remedy(source: str, volumes: Volumes) -> str:
+    nested = name_list(
+        f"{mount['target']} of {service}"
+        for service, other, mount in volumes.binds
+        if other != source and (inside(other, [source]) or (inside(source, [other]) and other != "/"))
+    )
+    named = f"Mount a named volume, which starts empty, with {as_volume(source, volumes)}."
+    if not volumes.is_data_folder(source):
+        return named + (f" That separates the folder from {nested}." if nested else "")
+    replicated = f"the folder with {setting(replicate_volumes=True)}."
+    if nested:
+        return f"Replicate {replicated} A named volume would separate it from {nested}."
+    return f"{named} Or replicate {replicated}"
+
+
+def data_in_copy(service: Service, source: str, mount: Mapping[str, Any], volumes: Volumes) -> list[dict[str, Any]]:
+    """Mounts the live data folders over their stale versions in the copy of a parent folder."""
+    outer = Path(mount["target"])
+    targets = [each["target"] for each in service.get("volumes", [])]
+    targets += [each.partition(":")[0] for each in service.get("tmpfs", [])]
+    covered = [target for target in targets if outer in Path(target).parents]
+    return [
+        volumes.mount_folder(service, folder, {**mount, "target": target})
+        for folder in volumes.folders
+        if inside(folder, [source]) and not inside(target := str(outer / os.path.relpath(folder, source)), covered)
+    ]
 
 
 def check_host_path(service: Service, key: str, path: str, alternative: str = "") -> None:
@@ -95,7 +116,9 @@ def check_host_path(service: Service, key: str, path: str, alternative: str = ""
         service.reject(key, f"{path} is a path on the host, outside the application's directory.", remedy)
 
 
-def bind(service: Service, mount: Mapping[str, Any], directories: Directories, result: Mounts) -> None:
+def bind(
+    service: Service, mount: Mapping[str, Any], directories: Directories, volumes: Volumes, result: Mounts
+) -> None:
     source, target, read_only = os.path.normpath(mount["source"]), mount["target"], bool(mount.get("read_only"))
     key, allow = f"volumes:{target}", service.settings.get("allow", {})
     on_host = {"type": "bind", "source": source, "target": target, "read_only": read_only}
@@ -103,7 +126,7 @@ def bind(service: Service, mount: Mapping[str, Any], directories: Directories, r
         service.reject(
             key,
             "The mount is in a home directory.",
-            f"Use a full path, or {as_volume(service, source.partition('/~')[2], target)}.",
+            f"Use a full path, or {as_volume(source, volumes)}.",
         )
         return
     if mount.get("bind", {}).get("propagation", "rprivate") != "rprivate":
@@ -118,11 +141,16 @@ def bind(service: Service, mount: Mapping[str, Any], directories: Directories, r
         return
     if not may_leave_controller(service, key, source, directories):
         return
-    volume = as_volume(service, os.path.relpath(source, directories.project), target)
-    if not os.path.exists(source):
-        service.reject(key, f"{source} does not exist.", f"Create it, or mount an empty named volume with {volume}.")
+    if volumes.replicate and volumes.is_data_folder(source):
+        result.swarm.append(volumes.mount_folder(service, source, mount))
+    elif volumes.replicate and source in volumes.databases and is_folder(source):
+        why = f"{source} seems to hold the database files of {volumes.databases[source]}, which need a local volume."
+        service.reject(key, why, f"{folder_remedy(source, volumes)} If the service only reads, add :ro.")
+    elif not os.path.exists(source):
+        remedy = f"{folder_remedy(source, volumes)} Or create the folder." if is_folder(source) else "Create the file."
+        service.reject(key, f"{source} does not exist.", remedy)
     elif not read_only and looks_like_data(source, target, directories.project):
-        remedy = f"Mount a named volume, which starts empty, with {volume}. If the service only reads, add :ro."
+        remedy = f"{folder_remedy(source, volumes)} If the service only reads, add :ro."
         if not os.path.isdir(source):
             relative = os.path.join(".", os.path.relpath(source, directories.project))
             confirmed = setting(services={service.name: {"volumes": [f"{relative}:{target}:ro"]}})
@@ -132,14 +160,25 @@ def bind(service: Service, mount: Mapping[str, Any], directories: Directories, r
         if not read_only:
             service.warn(f"gets a read-only copy of its bind mount at {target}. Add :ro to the mount to confirm this.")
         result.files.append({"source": source, "target": target})
+        if volumes.replicate:
+            result.swarm += data_in_copy(service, source, mount, volumes)
+            if inside(source, volumes.folders):
+                service.warn(f"gets the controller's version of {target}, not the one in the replicated folder.")
 
 
-def volume(service: Service, mount: Mapping[str, Any], result: Mounts) -> None:
+def volume(service: Service, mount: Mapping[str, Any], volumes: Volumes, result: Mounts) -> None:
     target, name = mount["target"], mount.get("source", "")
     key = f"volumes:{target}"
     options = {"type": "volume", "source": "", "target": target, "read_only": bool(mount.get("read_only"))}
-    for option in sorted(set(mount.get("volume", {})) - {"labels"}):
-        service.reject(key, f"The platform does not support the volume option {option}.", "Remove the option.")
+    declared = service.project.get("volumes", {}).get(name) or {}
+    driver_options = {option: str(value) for option, value in declared.get("driver_opts", {}).items()}
+    storage = volumes.storage(name, driver_options) if name else "local"
+    for option in sorted(set(mount.get("volume", {})) - {"labels", "nocopy"}):
+        if (option, storage) != ("subpath", "replicated"):
+            remedy = "Remove the option. Only replicated volumes support subpath."
+            service.problem(key, f"This volume does not support the option {option}.", remedy)
+    if mount.get("volume", {}).get("nocopy"):
+        options["no_copy"] = True
     if not name:
         service.warn(f"has an anonymous volume at {target}, which is empty again in each new container.")
         result.swarm.append(options)
@@ -147,21 +186,22 @@ def volume(service: Service, mount: Mapping[str, Any], result: Mounts) -> None:
     if name not in service.project.get("volumes", {}):
         service.problem(key, f"The volume {name} is not declared.", f"Declare it with {setting(volumes={name: {}})}.")
         return
-    declared = service.project["volumes"][name] or {}
-    driver_options = {option: str(value) for option, value in declared.get("driver_opts", {}).items()}
-    options["source"] = f"{service.report.application}_{name}"
-    kind, device = driver_options.get("type"), driver_options.get("device", "")
-    is_local = kind not in (*SHARED_FILE_SYSTEMS, "tmpfs") or "bind" in driver_options.get("o", "")
+    if volumes.replicate and name.startswith("."):
+        service.problem(key, f"The name of the volume {name} starts with a dot.", "Rename the volume.")
     if declared.get("external"):
         own = setting(volumes={name: {"external": False}})
         service.reject(key, f"The volume {name} is external.", f"Give the application an empty volume with {own}.")
     elif declared.get("driver", "local") != "local":
         service.reject(key, f"The volume {name} needs a volume plugin.", "Use the driver local, with NFS if needed.")
-    elif driver_options and is_local:
-        check_host_path(service, key, os.path.normpath(device or "/"))
+    elif driver_options and storage == "local":
+        check_host_path(service, key, os.path.normpath(driver_options.get("device") or "/"))
+    if storage == "replicated":
+        result.swarm.append(volumes.mount(service, name, mount))
+        return
+    options["source"] = volumes.use(service, name, storage)["docker_name"]
     if driver_options:
         options.update(driver="local", driver_options=driver_options)
-    if is_local and options["source"] not in result.pinned:
+    if storage == "local" and options["source"] not in result.pinned:
         result.pinned.append(options["source"])
     result.swarm.append(options)
 
@@ -177,13 +217,13 @@ def tmpfs(service: Service, text: str) -> dict[str, Any]:
     return {"type": "tmpfs", "target": target, "size_bytes": size}
 
 
-def mounts(service: Service, directories: Directories) -> Mounts:
+def mounts(service: Service, directories: Directories, volumes: Volumes) -> Mounts:
     result = Mounts()
     for mount in service.get("volumes", []):
         if mount["type"] == "bind":
-            bind(service, mount, directories, result)
+            bind(service, mount, directories, volumes, result)
         elif mount["type"] == "volume":
-            volume(service, mount, result)
+            volume(service, mount, volumes, result)
         elif mount["type"] == "tmpfs" and set(mount.get("tmpfs", {})) <= {"size"}:
             result.swarm.append(tmpfs(service, f"{mount['target']}:size={mount.get('tmpfs', {}).get('size', 0)}"))
         else:

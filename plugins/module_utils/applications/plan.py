@@ -18,6 +18,7 @@ from . import addresses, compose, keys, models, services, settings, stores, swar
 from .mounts import Directories
 from .order import start_order
 from .report import Report, Service, setting
+from .volumes import GROUP, Volumes
 
 DEFAULT_SUBNET = "172.28.0.0/15"
 SLOT_ADDRESSES = 1024
@@ -78,7 +79,7 @@ def share_builds(planned: list[dict[str, Any]]) -> None:
         each["build"] = each["build"] or builds.get(each["swarm"]["image"])
 
 
-def warn_about_layout(deployed: list[Service], planned: list[dict[str, Any]], report: Report) -> None:
+def warn_about_layout(deployed: list[Service], planned: list[dict[str, Any]], volumes: Volumes, report: Report) -> None:
     users = defaultdict(list)
     for each in planned:
         for volume in each["pinned_volumes"]:
@@ -86,7 +87,7 @@ def warn_about_layout(deployed: list[Service], planned: list[dict[str, Any]], re
     for volume, names in users.items():
         report.warnings.append(
             f"The volume {volume} is a single point of failure: it keeps {name_list(names)} on one host. "
-            "An NFS volume avoids this."
+            + volumes.advice(volume.partition("_")[2])
         )
     if len({frozenset(service.get("networks", ["default"])) for service in deployed}) > 1:
         report.warnings.append("The Compose networks become one network, so all services can reach each other.")
@@ -151,17 +152,27 @@ def add_contents(application: dict[str, Any], platform: Platform, report: Report
         if dependency.get("condition") == "service_completed_successfully"
     }
     store_names = [name for store in found.values() for name in store["names"]]
+    volumes = Volumes(deployed, entry, directories.project, report)
+    if volumes.replicate and not platform.groups.get(GROUP):
+        report.problem(f"replicate_volumes is true, but the group {GROUP} has no hosts.", "Add 3 hosts to the group.")
     for service in deployed:
         for name in sorted(set(services.names(service)) & set(store_names)):
             service.problem("name", f"{name} is also the name of a store.", "Rename one of them.")
         addresses.check_stores(service, found)
         addresses.check_loopback(service)
-        planned = services.plan(service, service.name in jobs, application["network"], store_names, directories)
+        planned = services.plan(
+            service, service.name in jobs, application["network"], store_names, directories, volumes
+        )
         if platform.groups.get("logs"):
             swarm_options.log_to_journal(service, planned["swarm"])
+        planned["restart_with"] = [
+            name for name in graph[service.name] if service.get("depends_on")[name].get("restart")
+        ]
         application["services"].append({**planned, "depends_on": graph[service.name]})
     share_builds(application["services"])
-    warn_about_layout(deployed, application["services"], report)
+    volumes.check()
+    application["volumes"] = volumes.planned()
+    warn_about_layout(deployed, application["services"], volumes, report)
 
 
 def check_store_settings(application: dict[str, Any], report: Report) -> None:
@@ -227,6 +238,7 @@ def build(entries: Any, platform: Platform) -> tuple[list[dict[str, Any]], list[
                 "network": network(name, slot, subnet),
                 "image_archives": [],
                 "stores": {},
+                "volumes": [],
                 "services": [],
             }
             applications.append(application)

@@ -63,4 +63,5 @@ class Service:
         self.report.problem(why, remedy, f"service {self.name}, key {key}")
 
     def warn(self, text: str) -> None:
-        self.report.service_warnings.setdefault(text, []).append(self.name)
+        if self.name not in (names := self.report.service_warnings.setdefault(text, [])):
+            names.append(self.name)

@@ -11,6 +11,7 @@ from . import keys, mounts, swarm_options
 from .report import Service, setting
 from .routes import service_labels
 from .stores import IMAGES, repository
+from .volumes import Volumes
 
 SWARM_NAME = re.compile(r"(?=.{1,63}$)[A-Za-z0-9]+([_-]+[A-Za-z0-9]+)*")
 MODES = {"replicated": "replicated", "global": "global", "replicated-job": "job"}
@@ -102,15 +103,22 @@ def check_one_off(service: Service) -> None:
 
 
 def plan(
-    service: Service, is_job: bool, network: Mapping[str, str], store_names: list[str], directories: mounts.Directories
+    service: Service,
+    is_job: bool,
+    network: Mapping[str, str],
+    store_names: list[str],
+    directories: mounts.Directories,
+    volumes: Volumes,
 ) -> dict[str, Any]:
-    """Everything but depends_on."""
+    """Everything but depends_on and restart_with."""
     application = service.report.application
     name = f"{application}_{service.name}"
     keys.check(service)
     check_identity(service, name)
     if service.get("deploy.mode", "replicated") not in MODES:
         service.reject("deploy.mode", "The platform does not support this mode.", f"Use one of {', '.join(MODES)}.")
+    if service.get("deploy.endpoint_mode", "vip") not in ("vip", "dnsrr"):
+        service.reject("deploy.endpoint_mode", "The endpoint mode is not valid.", "Use vip or dnsrr.")
     mode = "job" if is_job else MODES.get(service.get("deploy.mode"), "replicated")
     if mode != "job":
         check_one_off(service)
@@ -118,9 +126,9 @@ def plan(
     singleton = (
         mode == "replicated" and scaling is None and service.get("deploy.replicas", service.get("scale")) is None
     )
-    mounted = mounts.mounts(service, directories)
+    mounted = mounts.mounts(service, directories, volumes)
     if mode == "global" and mounted.pinned:
-        service.warn("runs on every host, and each host has its own copy of the named volumes.")
+        service.warn("runs on every host, and each host has its own copy of the local volumes.")
         mounted.pinned = []
     swarm = {
         "name": name,
@@ -154,6 +162,8 @@ def plan(
         "build": mounts.build(service, directories),
         "files": mounted.files,
         "pinned_volumes": mounted.pinned,
+        "pull_policy": service.get("pull_policy", ""),
+        "endpoint_mode": service.get("deploy.endpoint_mode", ""),
         "swarm": swarm,
     }
     route = service.settings.get("routes", {}).get(service.name)

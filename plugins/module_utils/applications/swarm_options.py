@@ -205,7 +205,7 @@ def scheduling(service: Service, mode: str, singleton: bool, pinned: bool) -> di
             service.problem("deploy.mode", f"A {mode} service cannot be scaled.", "Remove it from scaling.")
         if pinned:
             why = "A service with a local volume runs on one host, so it cannot be scaled."
-            service.problem("volumes", why, "Use an NFS volume, or remove the service from scaling.")
+            service.problem("volumes", why, "Use a replicated volume, or remove the service from scaling.")
         minimum = scaling.get("min_replicas")
         options.update(replicas=-1, initial_replicas=max(replicas, minimum if isinstance(minimum, int) else 1))
     if mode == "job":

@@ -1,0 +1,113 @@
+"""Where the plan stores named volumes and the project's data folders."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.sutazai.platform.plugins.module_utils.application_content.mounts import Versions
+from ansible_collections.sutazai.platform.plugins.module_utils.applications import plan
+
+from tests.unit.plugins.test_applications_lookup import GROUPS, by_name, needs_compose, shop, write
+
+pytestmark = needs_compose
+ROOT = "/srv/sutazai-volumes/shop/"
+
+
+def platform(directory, **groups):
+    return plan.Platform(directory / "prod", None, plan.DEFAULT_SUBNET, {**GROUPS, "volumes": True, **groups})
+
+
+def build(directory, text, **settings):
+    write(directory, {"files/compose.yml": text})
+    entry = {"name": "shop", "compose_file": "files/compose.yml", **settings}
+    (application,), problems = plan.build([entry], platform(directory))
+    return application, problems
+
+
+def devices(service):
+    mounts = [each for each in service["swarm"]["mounts"] if "driver_options" in each]
+    return {each["target"]: each["driver_options"]["device"].removeprefix(ROOT) for each in mounts}
+
+
+def test_named_volumes_are_replicated_unless_they_must_stay_local(tmp_path):
+    text = """
+    services:
+      api:
+        image: a
+        environment: {DB: "sqlite:////work/a"}
+        volumes: [work:/work, {type: volume, source: work, target: /in, volume: {subpath: ./a/b/}}]
+      db: {image: "example.com:5000/mariadb:11", volumes: [rows:/custom, dumps:/backups]}
+      own: {image: a, volumes: [pages:/var/lib/postgresql/data, fast:/fast, nfs:/nfs]}
+      reader: {image: a, volumes: [rows:/rows:ro]}
+    volumes: {work: {}, rows: {}, dumps: {}, pages: {}, fast: {}, nfs: {driver_opts: {type: nfs, device: ":/x"}}}
+    """
+    found, problems = build(tmp_path, text, replicate_volumes=True, local_volumes=["fast"])
+    assert problems == []
+    assert {each["name"]: each["storage"] for each in found["volumes"]} == {
+        **dict.fromkeys(("work", "dumps"), "replicated"),
+        **dict.fromkeys(("rows", "pages", "fast"), "local"),
+        "nfs": "external",
+    }
+    assert found["volumes"][-1]["directories"] == [{"path": "a/b", "seed": ""}]
+    api, reader = by_name(found)["api"], by_name(found)["reader"]
+    assert devices(api) == {"/work": "work", "/in": "work/a/b"}
+    assert (api["pinned_volumes"], reader["pinned_volumes"]) == ([], ["shop_rows"])
+    assert len({"shop_work", *(each["source"] for each in api["swarm"]["mounts"])}) == 3
+    for phrase in ("database files of db", "api may keep SQLite", "because of local_volumes", "api can replace"):
+        assert phrase in " ".join(found["warnings"])
+
+
+NESTED = """
+services:
+  api: {image: a, volumes: ["./data:/data", "./logs:/logs"]}
+  indexer: {image: a, volumes: ["./data/documents:/in:ro", "./logs:/logs:ro"]}
+  tool: {image: a, volumes: [".:/app:ro"], tmpfs: [/app/data]}
+"""
+
+
+def test_nested_folders_stay_nested_also_in_a_copy_of_their_parent(tmp_path):
+    write(tmp_path, {"files/data/first": "1"})
+    found, problems = build(tmp_path, NESTED, replicate_volumes=True)
+    assert problems == []
+    assert list(map(devices, found["services"])) == [
+        {"/data": ".project/data", "/logs": ".project/logs"},
+        {"/in": ".project/data/documents", "/logs": ".project/logs"},
+        {"/app/logs": ".project/logs"},
+    ]
+    assert all(each["read_only"] and each["no_copy"] for each in found["services"][1]["swarm"]["mounts"])
+    seeds = [(each["path"], each["seed"]) for each in found["volumes"][0]["directories"]]
+    assert seeds == [("data", str(tmp_path / "files/data")), ("data/documents", ""), ("logs", "")]
+    copies = Versions("/copies")
+    copies.mounts("shop", found["services"][2])
+    assert [tree["logs"].kind for tree in copies.contents.values()] == ["directory"]
+
+
+def test_no_remedy_splits_nested_folders(tmp_path):
+    _found, problems = build(tmp_path, NESTED)
+    assert ["`replicate_volumes: true`" in each.remedy and "`services" not in each.remedy for each in problems] == [
+        True
+    ] * 4
+
+
+@pytest.mark.parametrize(
+    ("mount", "phrase"),
+    [
+        ("{type: volume, source: work, target: /in, volume: {subpath: a/../../b}}", "not a folder in the volume"),
+        ("{type: volume, source: work, target: /in, volume: {subpath: /b}}", "not a folder in the volume"),
+        ("'./{{.Task.Slot}}:/in'", "not a folder in the volume"),
+        ("{type: volume, source: .., target: /in}", "starts with a dot"),
+        ("./rows:/var/lib/mysql", "need a local volume"),
+        ("./settings.yml:/settings.yml", "does not exist"),
+        ("./code:/app:ro", "does not exist"),
+        (".:/workspace", "seems to hold data"),
+    ],
+)
+def test_a_mount_that_cannot_be_replicated_is_rejected(tmp_path, mount, phrase):
+    text = f"services: {{api: {{image: a, volumes: [{mount}]}}}}\nvolumes: {{work: {{}}, ..: {{}}}}"
+    _found, (problem,) = build(tmp_path, text, replicate_volumes=True)
+    assert phrase in problem.what
+
+
+def test_replication_needs_its_group_and_correct_names(tmp_path):
+    entry = shop("services: {api: {image: a}}", replicate_volumes=True, local_volumes=["typo"])
+    _found, (group, name) = plan.build([entry], platform(tmp_path, volumes=False))
+    assert "group volumes has no hosts" in group.what and "names typo" in name.what
