@@ -1,0 +1,240 @@
+"""Kills containers and hosts under the example's durable jobs, and under replicas that write to a replicated volume.
+
+It adds an application to the lab, and runs only when it is named: pytest -s tests/e2e/application_durability.py
+Losses are judged. Gaps depend on the machine, so they are only printed.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import hashlib
+import json
+import secrets
+import shutil
+import subprocess
+import sys
+import threading
+import time
+import uuid
+from collections import Counter
+
+import pytest
+import yaml
+
+from lab import installed
+from tests.e2e.application_operations import IMAGE, replicas, set_application
+from tests.e2e.conftest import CHECKOUT
+from tests.e2e.ledger import Edge, eventually, longest_gap
+from tests.e2e.test_applications import containers
+from tests.e2e.under_load import LAB, clients, docker, leads, play, wait_until_healthy
+
+HOSTS = list(installed.HOSTS["small"])
+JOBS_PER_KILL = (67, 67, 66)
+PROMPTS = 10  # each takes two steps
+SERVICES = ("durable_worker", "durable_receiver", "durable_files")
+VOLUME = "/srv/sutazai-volumes/durable/shared"
+APPLICATION = {
+    "name": "durable",
+    "compose_file": ["files/durable/compose.yml", "files/durable/override.yml"],
+    "variables": {
+        "PYTHON_IMAGE": IMAGE,
+        "DB_PASSWORD": "example-only",
+        "MODEL": "unused",
+        "RECEIVER_URL": "http://receiver:8080/result",
+    },
+    "ignore": {"worker": ["build"]},
+    "postgresql": {"max_connections": 36},
+    "replicate_volumes": True,
+}
+
+
+def copy_files() -> None:
+    target = LAB.project / "files/durable"
+    for source in ("examples/durable_jobs", "tests/e2e/durability"):
+        shutil.copytree(CHECKOUT / source, target, dirs_exist_ok=True)
+    if not (target / "libraries").exists():
+        install = [
+            sys.executable,
+            "-m",
+            "pip",
+            "install",
+            "--quiet",
+            "--no-deps",
+            "--no-compile",
+            "--python-version=3.13",
+        ]
+        subprocess.run([*install, "--target=libraries", "--requirement=libraries.txt"], cwd=target, check=True)
+
+
+@pytest.fixture(scope="module")
+def deployed(platform) -> Edge:
+    copy_files()
+    set_application(APPLICATION)
+    if not platform.group("volumes"):
+        path = LAB.inventory / "hosts.yml"
+        hosts = yaml.safe_load(path.read_text())
+        hosts["all"]["children"]["volumes"] = {"hosts": dict.fromkeys(HOSTS)}
+        path.write_text(yaml.safe_dump(hosts, sort_keys=False))
+    if all(replicas(platform.nodes[HOSTS[0]], service) for service in SERVICES):
+        play("applications.yml", "--tags=application_services")
+    else:
+        play("site.yml")
+    return clients(timeout_seconds=10).edge
+
+
+class Jobs:
+    def __init__(self, edge: Edge, number: int) -> None:
+        self.edge, self.run = edge, uuid.uuid4().hex
+        self.prompts = {uuid.uuid4(): [f"{self.run}-{job}-{step}" for step in range(PROMPTS)] for job in range(number)}
+
+    def call(self, method: str, path: str, body: object = None):
+        deadline = time.monotonic() + 300
+        while True:
+            code, text = self.edge.request(
+                method, f"/apps/durable/{path}", body, **{"Content-Type": "application/json"}
+            )
+            if code in (200, 202):
+                return json.loads(text)
+            assert time.monotonic() < deadline, f"{method} {path} still returns {code} {text[:200]}"
+            time.sleep(1)
+
+    def state(self, job: uuid.UUID) -> dict:
+        return self.call("GET", f"worker/jobs/{job}")
+
+    def start(self, slot: str) -> None:
+        """Returns while the slot runs a job."""
+        for job, prompts in self.prompts.items():
+            self.call("PUT", f"worker/jobs/{job}", prompts)
+        running = {"status": "PENDING", "slot": slot, "attempts": 1}
+        eventually(lambda: running in map(self.state, reversed(self.prompts)), f"a job in slot {slot}")
+        time.sleep(2)  # for its first effect
+
+    def finish(self) -> Counter[str]:
+        for job in self.prompts:
+            eventually(lambda job=job: self.state(job)["status"] not in ("ENQUEUED", "PENDING"), f"job {job}", 900)
+        states, effects = list(map(self.state, self.prompts)), self.call("GET", f"receiver/{self.run}")
+        assert {state["status"] for state in states} == {"SUCCESS"}
+        expected = sorted(prompt for prompts in self.prompts.values() for prompt in prompts)
+        generated, delivered = (
+            sorted((prompt, response) for path, prompt, response, _deliveries in effects if path == wanted)
+            for wanted in ("/model", "/result")
+        )
+        assert [prompt for prompt, _response in generated] == expected
+        assert delivered == generated
+        resumed = sum(state["attempts"] > 1 for state in states)
+        assert resumed, "The kill interrupted no job."
+        repeated = sum(deliveries - 1 for *_effect, deliveries in effects)
+        return Counter(jobs=len(states), resumed_jobs=resumed, effects=len(effects), repeated_requests=repeated)
+
+
+class Files:
+    def __init__(self, edge: Edge) -> None:
+        self.edge = edge
+        self.checksums: dict[str, str] = {}  # of the acknowledged files
+        self.moments: list[float] = []
+
+    def write(self, stop: threading.Event) -> None:
+        while not stop.wait(0.5):
+            name, content = uuid.uuid4().hex, secrets.token_hex(8192)
+            if self.edge.request("POST", f"/apps/durable/files/{name}", content)[0] == 200:
+                self.checksums[name] = hashlib.sha256(content.encode()).hexdigest()
+                self.moments.append(time.monotonic())
+
+    @contextlib.contextmanager
+    def writing(self):
+        stop = threading.Event()
+        threads = [threading.Thread(target=self.write, args=(stop,)) for _client in range(2)]
+        for thread in threads:
+            thread.start()
+        try:
+            self.gap()
+            yield
+        finally:
+            stop.set()
+            for thread in threads:
+                thread.join()
+
+    def gap(self) -> float:
+        """Waits for more writes, and returns the longest time without one since the previous call."""
+        wanted = len(self.moments) + 10
+        eventually(lambda: len(self.moments) >= wanted, "acknowledged files")
+        seconds = longest_gap(self.moments[:wanted])
+        del self.moments[: wanted - 1]
+        return seconds
+
+    def lost(self, node) -> list[str]:
+        """The acknowledged files that are missing or different in the host's mount."""
+        names, found = list(self.checksums), set()
+        for start in range(0, len(names), 500):
+            batch = "\n".join(names[start : start + 500])
+            found.update(node.run(f"cd {VOLUME} && xargs sha256sum", stdin=batch, check=False).splitlines())
+        return [name for name in names if f"{self.checksums[name]}  {name}" not in found]
+
+
+def container_on(platform, node, service: str) -> str:
+    """Swarm moves no task to a host that has returned, unless the service is updated."""
+
+    def local() -> list[str]:
+        return [container for each, container in containers(platform, service) if each is node]
+
+    def settled() -> bool:
+        update = node.run(f"docker service inspect --format '{{{{json .UpdateStatus}}}}' {service}")
+        return "updating" not in update and replicas(node, service) == "3/3"
+
+    eventually(settled, f"all replicas of {service}")
+    if not local():
+        node.run(f"docker service update --force --detach {service}")
+        eventually(lambda: local() and settled(), f"a replica of {service} on {node.name}", 600)
+    return local()[0]
+
+
+def wait_for_health(platform) -> None:
+    # After pg_rewind, a standby may need one more WAL record from the leader before it accepts connections.
+    edge = clients(timeout_seconds=10).edge
+    wait_until_healthy(meanwhile=lambda: edge.request("GET", f"/apps/shop/api/psycopg_client/{uuid.uuid4().hex}"))
+    command = "sutazai-volumes health >&2; echo $?"
+    eventually(lambda: all(platform.nodes[host].run(command) == "0\n" for host in HOSTS), "healthy volumes", 600)
+
+
+@contextlib.contextmanager
+def killed_containers(node, running: list[str]):
+    node.run(f"docker kill {' '.join(running)}")
+    yield
+
+
+@contextlib.contextmanager
+def killed_host(node, _running: list[str]):
+    docker("kill", node.name)
+    try:
+        yield
+    finally:
+        docker("start", node.name)
+    wait_for_health(node.platform)
+
+
+def kill_in_turn(platform, edge: Edge, killed) -> None:
+    nodes, files, total = [platform.nodes[host] for host in HOSTS], Files(edge), Counter()
+    for node, number in zip(nodes, JOBS_PER_KILL, strict=True):
+        running, jobs = [container_on(platform, node, service) for service in SERVICES], Jobs(edge, number)
+        print(f"\n{time.strftime('%T')} {node.name} leads {leads(node)}")
+        with files.writing():
+            jobs.start(slot=node.run(f"docker exec {running[0]} printenv SUTAZAI_SLOT").strip())
+            with killed(node, running):
+                started, figures = time.monotonic(), jobs.finish()
+                print(f"{node.name}: {dict(figures)}, finished {time.monotonic() - started:.0f} s after the kill")
+                print(f"{node.name}: longest gap in file writes around the kill: {files.gap()} s")
+                # The killed host's disk may never come back.
+                assert files.lost(next(other for other in nodes if other is not node)) == []
+            print(f"{node.name}: longest gap in file writes during the recovery: {files.gap()} s")
+        total += figures
+    assert {node.name: files.lost(node) for node in nodes} == {host: [] for host in HOSTS}
+    print(f"total: {dict(total)}; all {len(files.checksums)} acknowledged files are intact on every host")
+
+
+def test_killed_containers_lose_no_job_and_no_file(platform, deployed):
+    kill_in_turn(platform, deployed, killed_containers)
+
+
+def test_killed_hosts_lose_no_job_and_no_file(platform, deployed):
+    wait_for_health(platform)
+    kill_in_turn(platform, deployed, killed_host)
