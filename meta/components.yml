@@ -477,6 +477,30 @@ components:
         packages: ["redis*"]
         drain_steps: {drain: 70}
 
+  - name: volumes
+    title: Replicated volumes
+    groups: [volumes, swarm_managers, agents]
+    alone: true
+    speaks: each
+    operations:
+      backup: {none: Each application's backup has its volumes}
+      restore: {none: The volumes return with their application}
+      recovery: {reported: One surviving copy fills the new hosts}
+      rotation: {shared: Each new connection reads the certificates}
+      replacement: {site: The other two hosts fill the new copy}
+    roles:
+      glusterfs:
+        loads_ca: itself
+        only_with: volumes
+        memory_mb: {volumes: 256}
+        ports:
+          - {held_by: [glusterfsd], ports: [24011], group: volumes,
+             purpose: replicated volumes, sources: [volumes, swarm_managers, agents], tls: true, auth: host certificate}
+        units: [sutazai-volumes-brick, sutazai-volumes-heal, sutazai-volumes, sutazai-volumes-metrics]
+        packages: ["glusterfs*"]
+        ask: [sutazai-volumes health]
+        drain_steps: {drain: 55}
+
   - name: application_network
     title: Applications' networks
     groups: [swarm_managers, agents]

@@ -111,6 +111,7 @@
   vars:
     __preflight_restoring: true # the stores may accept no writes until they have replicas again
     __recover_lost: *lost
+    glusterfs_new_disks: "{{ __recover_lost | join(',') }}"
     qdrant_replace_member: "{{ inventory_hostname if inventory_hostname in __recover_lost else '' }}"
 
 - name: Finish the recovery

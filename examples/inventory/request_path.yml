@@ -26,6 +26,7 @@ all:
         model-1: {platform_address: 10.20.0.86, platform_failure_domain: rack-a}
         model-2: {platform_address: 10.20.0.87, platform_failure_domain: rack-b}
     # llama_server: optional, two or more model servers that run llama.cpp instead of Ollama (docs/run/models.md#use-llama-server)
+    # volumes: optional, three hosts that each keep a copy of the applications' replicated volumes (docs/run/volumes.md)
     # chroma: optional, vector database for other applications, or for the agents' memory instead of PostgreSQL (docs/run/workers.md#agent-memory)
     # qdrant: optional vector database for other applications, on one host or at least three (docs/lookup/optional-components.md#qdrant)
     # neo4j: optional graph database for other applications, on one host, or on two with a standby (docs/lookup/optional-components.md#neo4j)

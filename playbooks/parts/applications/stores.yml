@@ -1,7 +1,7 @@
 ---
 # Deploys the applications' stores, networks and proxies.
 - name: Find the hosts that serve applications
-  hosts: "{{ ['swarm_managers', 'agents', 'application_redis', 'postgresql', 'rabbitmq'] | sutazai.platform.existing_groups(groups) }}"
+  hosts: "{{ ['swarm_managers', 'agents', 'application_redis', 'postgresql', 'rabbitmq', 'volumes'] | sutazai.platform.existing_groups(groups) }}"
   gather_facts: false
   tasks:
     - name: Check the applications and their Compose files
@@ -19,6 +19,12 @@
       when: applications | default([], true) | length > 0
       changed_when: false # a group in memory
       tags: always
+    - name: Group the hosts that mount replicated volumes
+      ansible.builtin.group_by:
+        key: applications_on_volumes
+      when: groups['volumes'] | default([]) | length > 0 and group_names | intersect(['volumes', 'swarm_managers', 'agents']) | length > 0
+      changed_when: false # a group in memory
+      tags: always
 
 - name: Check the applications' networks before any store changes
   hosts: &nodes "{{ ['applications_on_swarm_managers', 'applications_on_agents'] | sutazai.platform.existing_groups(groups) }}"
@@ -32,6 +38,10 @@
         tasks_from: preflight
         apply: {tags: &network [applications, application_network]}
       tags: *network
+
+- name: Deploy the replicated file system
+  ansible.builtin.import_playbook: ../converge.yml
+  vars: {converge_role: glusterfs, converge_layer: applications, converge_group: applications_on_volumes}
 
 - name: Deploy the applications' Redis servers
   ansible.builtin.import_playbook: ../converge.yml

@@ -30,6 +30,7 @@ COPIED = {
     "victoriametrics": "The metrics in VictoriaMetrics.",
     "tracing": "The stored traces.",
     "logs": "The stored logs.",
+    "volumes": "The applications' replicated volumes. Restore the applications' backups afterwards.",
     "neo4j": "Neo4j's databases. Restore a backup afterwards.",
 }
 #: Data that may exist on one host only.
@@ -82,6 +83,8 @@ def _other_losses(groups: Groups, lost: Sequence[str]) -> list[str]:
     graph = set(groups.get("neo4j", ()))
     if graph & set(lost) and graph - set(lost):
         losses.append("Neo4j's writes that its survivors had not received, normally those of the last 5 seconds.")
+    if len(set(groups.get("volumes", ())) - set(lost)) == 1:
+        losses.append("The changes in replicated volumes that the surviving copy had not received, normally none.")
     return losses
 
 
