@@ -21,7 +21,11 @@ from ansible.plugins.loader import connection_loader, inventory_loader
 from ansible.release import __version__ as ansible_version
 from ansible.utils.display import Display
 from ansible_collections.sutazai.platform.plugins.module_utils.common.problems import Problem, message
-from ansible_collections.sutazai.platform.plugins.module_utils.preflight import applications, sources
+from ansible_collections.sutazai.platform.plugins.module_utils.preflight import (
+    application_demand,
+    applications,
+    sources,
+)
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight import inventory as tier
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight.known import (
     CHOSEN,
@@ -45,7 +49,8 @@ from ansible_collections.sutazai.platform.plugins.module_utils.preflight.restori
     store_roles,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight.roles import read_roles
-from ansible_collections.sutazai.platform.plugins.plugin_utils.application_inputs import native, planned
+from ansible_collections.sutazai.platform.plugins.plugin_utils.application_inputs import native, planned, platform_of
+from ansible_collections.sutazai.platform.plugins.plugin_utils.application_suggestions import suggestions
 from ansible_collections.sutazai.platform.plugins.plugin_utils.compiled_templates import compile_once
 from ansible_collections.sutazai.platform.plugins.plugin_utils.inventory_rules import InventoryRules
 from ansible_collections.sutazai.platform.plugins.plugin_utils.problem_output import printed_once
@@ -460,6 +465,9 @@ class ActionModule(ActionBase):
             )
         if problems:
             text = message(problems, "The inventory can't be used", len(inventory.hosts))
+            if set(problems) & set(inventory.application_problems) and (source := applications.source(inventory)):
+                directory, subnet = source.get("platform_state_directory"), source.get(applications.SUBNET)
+                text += suggestions(source.applications, platform_of(collector.task_vars, directory, subnet))
             result.update(failed=True, msg=printed_once(text) if self._task.args.get("print_problems") else text)
         else:
             result["members"] = {host.name: host.address for host in inventory.hosts.values()}
@@ -469,6 +477,8 @@ class ActionModule(ActionBase):
                 needs["download_roles"] = [role for role in needs["download_roles"] if role in stores]
             result["clock_skew_limit_seconds"] = inventory.setting("preflight_clock_skew_limit_seconds")
             result["msg"] = f"The inventory of {len(inventory.hosts)} hosts is valid."
+            if demand := application_demand.summary(inventory):
+                display.display(demand)
             if deferred:
                 display.display(f"Rules that need data from the hosts, and run with their roles: {deferred}")
         return result

@@ -40,19 +40,23 @@ def inventory_directory(variables: Mapping[str, Any]) -> Path:
     return Path(variables.get("playbook_dir") or os.getcwd())
 
 
-def planned(
-    entries: Any, variables: Mapping[str, Any], state_directory: Any, subnet: Any
-) -> tuple[list[dict[str, Any]], list[Problem]]:
-    """The plan without the stores' passwords. Preflight and all tasks share it, so they deploy what was checked."""
-    platform = Platform(
+def platform_of(variables: Mapping[str, Any], state_directory: Any, subnet: Any) -> Platform:
+    return Platform(
         inventory_directory=inventory_directory(variables),
         state_directory=Path(str(state_directory)).expanduser() if state_directory else None,
         subnet=str(subnet or DEFAULT_SUBNET),
         groups={
             name: bool(variables.get("groups", {}).get(name))
-            for name in ("agents", "logs", "volumes", *GROUPS.values())
+            for name in ("agents", "backup", "logs", "volumes", *GROUPS.values())
         },
     )
+
+
+def planned(
+    entries: Any, variables: Mapping[str, Any], state_directory: Any, subnet: Any
+) -> tuple[list[dict[str, Any]], list[Problem]]:
+    """The plan without the stores' passwords. Preflight and all tasks share it, so they deploy what was checked."""
+    platform = platform_of(variables, state_directory, subnet)
     # Each task runs in a new child of the run's process. Ansible deletes this private directory when the run ends.
     inputs = repr((os.getppid(), entries, platform))
     cache = Path(constants.DEFAULT_LOCAL_TMP) / f"{CACHE_PREFIX}{hashlib.sha256(inputs.encode()).hexdigest()}"

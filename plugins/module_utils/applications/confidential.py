@@ -11,7 +11,10 @@ from ..common.redaction import secret_values
 # Hiding shorter values, paths and addresses would make logs unreadable. Hiding prompts would take too long.
 SHORTEST = 8
 LONGEST_PROSE = 200
-PUBLIC = re.compile(r"/[a-z0-9/_.-]*|[a-z]+://[\w.-]+(:\d+)?/?")
+PUBLIC = re.compile(
+    r"/[a-z0-9/_.-]*|[a-z]+://[\w.-]+(:\d+)?/?|127\.0\.0\.1|"
+    r"(?i:localhost|production|development|critical|disabled|postgres(ql)?|rabbitmq|frontend|database)"
+)
 
 
 def possible_secrets(values: Iterable[object]) -> set[str]:
@@ -26,9 +29,9 @@ def in_settings(entries: Any) -> set[str]:
     """From the variable `applications`, which may be invalid."""
     found: set[str] = set()
     for entry in entries if isinstance(entries, list) else []:
-        for key in ("variables", "secrets"):
-            if isinstance(entry, dict) and isinstance(entry.get(key), dict):
-                found |= possible_secrets(entry[key].values())
+        for key, value in entry.items() if isinstance(entry, dict) else ():
+            if str(key).rstrip("+") in ("variables", "secrets") and isinstance(value, dict):
+                found |= possible_secrets(value.values())
     return found
 
 

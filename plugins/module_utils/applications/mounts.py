@@ -175,7 +175,9 @@ def volume(service: Service, mount: Mapping[str, Any], volumes: Volumes, result:
     storage = volumes.storage(name, driver_options) if name else "local"
     for option in sorted(set(mount.get("volume", {})) - {"labels", "nocopy"}):
         if (option, storage) != ("subpath", "replicated"):
-            remedy = "Remove the option. Only replicated volumes support subpath."
+            remedy = "Remove the option."
+            if option == "subpath" and not volumes.replicate:
+                remedy = f"Set {setting(replicate_volumes=True)}, because only replicated volumes have this option."
             service.problem(key, f"This volume does not support the option {option}.", remedy)
     if mount.get("volume", {}).get("nocopy"):
         options["no_copy"] = True

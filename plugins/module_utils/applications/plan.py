@@ -14,7 +14,7 @@ from typing import Any
 from ..common.problems import Problem, merged, name_list
 from ..postgresql import application_settings
 from ..redis.applications import instances as redis_instances
-from . import addresses, compose, keys, models, services, settings, stores, swarm_options
+from . import addresses, backups, compose, keys, meaning, models, own_name, services, settings, stores, swarm_options
 from .mounts import Directories
 from .order import start_order
 from .report import Report, Service, setting
@@ -123,6 +123,7 @@ def add_contents(application: dict[str, Any], platform: Platform, report: Report
             report.problem(f"{path} is not a file.", "Create it with docker save, or remove it from image_archives.")
     if (project := compose.load(entry, inventory, report)) is None:
         return
+    meaning.check_files(compose.absolute(inventory, entry.get("compose_file", [])), report)
     for key in project:
         if key not in PROJECT_KEYS and not key.startswith("x-"):
             report.problem(f"The platform does not support the top-level key {key}.", "Remove it.")
@@ -163,6 +164,8 @@ def add_contents(application: dict[str, Any], platform: Platform, report: Report
         planned = services.plan(
             service, service.name in jobs, application["network"], store_names, directories, volumes
         )
+        own_name.resolve(service, services.names(service), planned)
+        meaning.check_service(service, planned, set(graph))
         if platform.groups.get("logs"):
             swarm_options.log_to_journal(service, planned["swarm"])
         planned["restart_with"] = [
@@ -183,6 +186,13 @@ def check_store_settings(application: dict[str, Any], report: Report) -> None:
             name = application["stores"][kind]["names"][0]
             remedy = f"Follow that advice, or run the container with {setting(stores={name: 'none'})}."
             report.problem(problem, remedy, f"service {name}")
+
+
+def check_backups(application: dict[str, Any], platform: Platform, report: Report) -> None:
+    for problem in backups.problems(application):
+        report.problem(problem, "See docs/operate/backups.md#applications.")
+    if not platform.groups.get("backup") and not report.problems and backups.parts(application):
+        report.warnings.append("The application's data has no backups, because the group backup has no hosts.")
 
 
 def collisions(applications: list[dict[str, Any]]) -> list[Problem]:
@@ -233,7 +243,7 @@ def build(entries: Any, platform: Platform) -> tuple[list[dict[str, Any]], list[
                 "state": entry.get("state", "present"),
                 "delete_data": entry.get("delete_data", False),
                 "slot": slot,
-                "settings": entry,
+                "settings": settings.combined(entry),
                 "warnings": [],
                 "network": network(name, slot, subnet),
                 "image_archives": [],
@@ -246,6 +256,8 @@ def build(entries: Any, platform: Platform) -> tuple[list[dict[str, Any]], list[
                 try:
                     add_contents(application, platform, report)
                     check_store_settings(application, report)
+                    if not report.problems:
+                        check_backups(application, platform, report)
                 except OSError as error:
                     report.problem(f"Cannot read {error.filename}: {error.strerror}.", "Fix its permissions.")
             application["warnings"] = report.all_warnings()

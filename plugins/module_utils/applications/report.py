@@ -13,7 +13,7 @@ from ..common.problems import Problem, name_list
 
 def setting(**values: Any) -> str:
     """Settings of an application as YAML that the operator can paste."""
-    plain = r'"(?!(?:true|false|yes|no|on|off|null)")([A-Za-z/][\w./-]*)"'
+    plain = r'"(?!(?i:true|false|yes|no|on|off|null)")([A-Za-z/][\w./-]*)"'
     return "`" + re.sub(plain, r"\1", json.dumps(values))[1:-1] + "`"
 
 

@@ -13,6 +13,8 @@ from .stores import KINDS
 
 SLOTS = 128
 CONSENTS = ("docker_socket", "host_paths", "controller_paths", "privileged", "shared_stores")
+#: `key+` adds to `key`. Roles read other settings without the plan, and would miss the addition.
+EXTENSIBLE = ("variables", "secrets", "services", "volumes", "stores", "exclude", "ignore", "allow", "postgresql")
 Check = Callable[[Any], bool]
 
 
@@ -101,16 +103,37 @@ def as_list(value: str | list[str]) -> list[str]:
     return [value] if isinstance(value, str) else value
 
 
+def base_key(key: str) -> str:
+    base = str(key).rstrip("+")
+    return base if base in EXTENSIBLE else key
+
+
+def extended(value: Any, addition: Any) -> Any:
+    if isinstance(value, dict) and isinstance(addition, dict):
+        return {**value, **{key: extended(value.get(key), each) for key, each in addition.items()}}
+    if isinstance(value, list) and isinstance(addition, list):
+        return value + [each for each in addition if each not in value]
+    return addition
+
+
+def combined(entry: Mapping[str, Any]) -> dict[str, Any]:
+    """A valid entry, with each `key+` merged into its key."""
+    result: dict[str, Any] = {}
+    for key in sorted(entry, key=lambda key: key.count("+")):
+        result = extended(result, {base_key(key): entry[key]})
+    return result
+
+
 def validate(entry: Mapping[str, Any], report: Report) -> None:
     """Values never appear in a message, because they may be secrets."""
     if not isinstance(entry.get("name"), str) or not NAME.fullmatch(entry["name"]):
         report.problem("The name is missing or not valid.", NAME_RULE)
     for key, value in entry.items():
-        if key not in KEYS:
+        if (base := base_key(key)) not in KEYS:
             guess = nearest(str(key), KEYS)
             report.problem(f"{key} is not a setting.", f"Use {guess}." if guess else f"Use one of {', '.join(KEYS)}.")
-        elif key != "name" and not KEYS[key][0](value):
-            report.problem(f"The value of {key} is not valid.", f"Set {key} to {KEYS[key][1]}.")
+        elif key != "name" and not KEYS[base][0](value):
+            report.problem(f"The value of {key} is not valid.", f"Set {key} to {KEYS[base][1]}.")
     if entry.get("state") != "absent":
         if not entry.get("compose_file") and not entry.get("services"):
             report.problem("The application has no services.", "Set compose_file or services.")

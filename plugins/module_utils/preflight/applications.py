@@ -16,7 +16,7 @@ from .model import Host, Inventory
 from .variables import number
 
 KEY, SUBNET = "platform_applications_key", "platform_applications_subnet"
-SERVING_GROUPS = ("agents", "swarm_managers", "gateways", "load_balancers", "monitoring", *GROUPS.values())
+SERVING_GROUPS = ("agents", "swarm_managers", "gateways", "load_balancers", "monitoring", "volumes", *GROUPS.values())
 DOCKER_NETWORKS = ("172.17.0.0/16", "172.18.0.0/16")
 
 

@@ -230,7 +230,7 @@ def cpus(name: str, plan: Plan, state: State) -> list[Problem]:
     ]
 
 
-def _free(name: str, plan: Plan, state: State, whole_host: bool = False) -> Node:
+def free_capacity(name: str, plan: Plan, state: State, whole_host: bool = False) -> Node:
     """What the other roles leave to the agents, or the whole host, which is what Swarm counts."""
     claims = {role: amount for role, amount in claims_mb(plan, state["memory_mb"]).items() if role != "agent"}
     memory_mb = state["memory_mb"] - (0 if whole_host else sum(claims.values()))
@@ -252,7 +252,7 @@ def agents(plans: Mapping[str, Plan], states: Mapping[str, State]) -> list[Probl
         count = fitting(node, demand)
         return math.inf if count is None else count
 
-    free = [_free(name, plans[name], states[name]) for name in hosts]
+    free = [free_capacity(name, plans[name], states[name]) for name in hosts]
     total = sum(map(room, free))
     largest = max(free, key=room)
     after_loss = sum(room(node) for node in free if node is not largest)
@@ -268,7 +268,8 @@ def agents(plans: Mapping[str, Plan], states: Mapping[str, State]) -> list[Probl
     if total < replicas + surge:
         # Swarm starts them if they fit into the whole hosts. That is tolerated unless it takes memory from a data store.
         tolerated = sum(
-            room(_free(name, plans[name], states[name], not plans[name]["agents"]["beside_data"])) for name in hosts
+            room(free_capacity(name, plans[name], states[name], not plans[name]["agents"]["beside_data"]))
+            for name in hosts
         )
         needed = f"{replicas} agents" + (f" and {surge} more during an update" if surge else "")
         what = f"The agent hosts have capacity for {total} agents, but {needed} are required. {reserved}"

@@ -6,7 +6,7 @@ from typing import Any
 
 from ..common.problems import Problem, grouped, merged, name_list, version_tuple
 from ..packages.upgrade_paths import consul_step, rabbitmq_step
-from . import kong
+from . import application_demand, kong
 from .capacity import agents, cpus, memory
 from .clock import certain_difference, reference
 from .disk import disk, shared_disks
@@ -426,6 +426,7 @@ def check(
     found += grouped(of_hosts)
     found += system_identifiers(plans, states)
     found += agents(plans, states)
+    found += application_demand.check(plans, states)
     found += strangers(plans, states)
     found += clocks(clock, limit)
     found = merged(found)

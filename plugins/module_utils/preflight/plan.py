@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..common import components
-from . import capacity, disk, kong
+from . import application_demand, capacity, disk, kong
 from .model import Host, Inventory
 from .variables import mirroring_asked_by
 
@@ -153,6 +153,7 @@ def plan(inventory: Inventory, host: Host) -> dict[str, Any]:
         if required is not None
         else memory_of(inventory, host),
         **capacity.plan(inventory, host),
+        **application_demand.plan(inventory, host),
         "amd64_only": amd64_only(inventory, host),
         "kong_default_package": kong.uses_default_package(host),
         "disk_mb": int(host.get("preflight_disk_required_mb", inventory.setting("preflight_disk_required_mb"))),

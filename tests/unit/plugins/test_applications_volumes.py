@@ -13,7 +13,9 @@ ROOT = "/srv/sutazai-volumes/shop/"
 
 
 def platform(directory, **groups):
-    return plan.Platform(directory / "prod", None, plan.DEFAULT_SUBNET, {**GROUPS, "volumes": True, **groups})
+    return plan.Platform(
+        directory / "prod", None, plan.DEFAULT_SUBNET, {**GROUPS, "backup": True, "volumes": True, **groups}
+    )
 
 
 def build(directory, text, **settings):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.sutazai.platform.plugins.module_utils.preflight import applications
+from ansible_collections.sutazai.platform.plugins.module_utils.preflight import application_demand, applications
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight.model import Host, Inventory
 
 from tests.unit.plugins.module_utils.preflight.test_preflight_messages import ROUTES, gateways, run, sound, swarm
@@ -88,3 +88,32 @@ def test_an_unsupported_redis_option_is_reported_before_any_change(settings, cou
     shop = {"name": "shop", "state": "present", "settings": settings, "stores": stores, "warnings": []}
     problems = [problem for rule in applications.RULES for problem in rule(Inventory(applications=[shop]))]
     assert ["loadmodule" in problem.what for problem in problems] == [True] * count
+
+
+def reserving(name, cpus, replicas=1, volumes=(), mode="replicated", memory_mb=0):
+    reservations = {"cpus": cpus, "memory_bytes": memory_mb * 2**20}
+    swarm = {"name": name, "mode": mode, "replicas": replicas, "reservations": reservations}
+    return {"services": [{"swarm": swarm, "pinned_volumes": volumes}]}
+
+
+@pytest.mark.parametrize(
+    ("planned", "phrase"),
+    [
+        ([reserving("a", 1, 7), reserving("job", 4, mode="job")], ""),
+        ([reserving("a", 1, 4), reserving("b", 1, 4)], "9 CPUs and 0 MB, which do not fit on the other agent hosts"),
+        ([reserving("a", 2.5, 4)], "do not fit on the agent hosts"),
+        ([reserving("a", 0, 3, memory_mb=600)], "if x fails"),
+        ([reserving("a", 1, 6), reserving("b", 1, mode="global")], "if x fails"),
+        ([reserving("a", 5, mode="global")], "not free on x, y, z"),
+        ([reserving("a", 2, 1, ["v"]), reserving("b", 1, 2, ["w"]), reserving("c", 1, 1, ["v", "w"])], "for a, b, c"),
+    ],
+)
+def test_all_reservations_must_fit_also_with_one_host_down(planned, phrase):
+    hosts = {name: Host(name, ("agents",)) for name in "xyz"}
+    inventory = Inventory(hosts, {"agents": list(hosts)}, applications=planned)
+    own = {"memory_mb": {"consul": 100}, "cpus": {"consul": 1}, "agents": {"replicas": 1, "cpus": 1, "memory_bytes": 0}}
+    plans = {name: {**own, **application_demand.plan(inventory, host)} for name, host in hosts.items()}
+    state = {"cpus": 5, "memory_mb": 1200}
+    found = application_demand.check(plans, dict.fromkeys(hosts, state))
+    assert phrase in found[0].what if phrase else found == []
+    assert "were not checked" in application_demand.check(plans, {"x": state})[0].what
