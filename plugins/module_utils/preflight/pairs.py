@@ -381,7 +381,18 @@ def history(inventory: Inventory) -> list[Problem]:
     return problems
 
 
+def heartbeats(inventory: Inventory) -> list[Problem]:
+    name = "swarm_heartbeat_seconds"
+    hosts = {str(host.get(name, 0)): host.name for host in inventory.hosts.values() if "swarm" in host.roles}
+    if len(hosts) < 2:
+        return []
+    values = ", ".join(f"{value} on {host}" for value, host in hosts.items())
+    what = f"{name} differs between hosts ({values}). A Swarm has one interval, which a run's first host sets."
+    return [Problem(what, f"variable {name}", "Set it only in group_vars/all.", warning=True)]
+
+
 RULES = (
+    heartbeats,
     postgresql,
     connections,
     watched,

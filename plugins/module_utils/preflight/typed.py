@@ -18,6 +18,7 @@ Reading = tuple[str, str, Any, Any, dict[str, Any]]
 
 #: Words that are as good as a boolean to what reads them.
 BOOLEAN_WORDS = {"patroni_watchdog_mode": "off"}
+AMOUNT = re.compile(r"[_.]((milli)?seconds|minutes|hours|days|bytes|mb|cpus|percent)$")
 
 
 def types(inventory: Inventory) -> list[Problem]:
@@ -175,17 +176,19 @@ def _wanted(option: dict[str, Any]) -> str:
     return ", ".join(parts) + (f". {text}" if text else ".")
 
 
-def ports(inventory: Inventory) -> list[Problem]:
-    """What is no port, and what YAML has read as another number than it looks like."""
+def ranges(inventory: Inventory) -> list[Problem]:
+    """Numbers that their unit rules out, and numbers that YAML reads as octal."""
     problems = []
     for host in inventory.hosts.values():
         for role in host.roles:
             spec = inventory.roles.get(role)
             for name, option in (spec.options if spec else {}).items():
-                for label, port in _ports(name, host.values.get(name), option):
-                    if not 0 <= port <= 65535:
-                        what = f"{label} is {port}, which is not a valid port."
-                        problems.append(Problem(what, host.where(name), "Set a port from 1 to 65535.", (host.name,)))
+                for label, number in _numbers(name, host.values.get(name), option):
+                    if wrong := _out_of_range(label, float(number)):
+                        what = f"{label} is {number}, which is {wrong[0]}."
+                        # Some programs read -1 as "no limit".
+                        may_work = number == "-1" and bool(AMOUNT.search(label))
+                        problems.append(Problem(what, host.where(name), wrong[1], (host.name,), warning=may_work))
         redis = host.get("redis_port") if "redis" in host.groups and host.get("redis_mode") == "cluster" else None
         if isinstance(redis, int) and 55535 < redis <= 65535:
             what = f"redis_port is {redis}, but the Redis Cluster bus uses that port + 10000, which would exceed 65535."
@@ -203,15 +206,26 @@ def ports(inventory: Inventory) -> list[Problem]:
     return problems
 
 
-def _ports(label: str, value: Any, option: dict[str, Any]) -> Iterator[tuple[str, int]]:
+def _out_of_range(label: str, number: float) -> tuple[str, str] | None:
+    """The fault and its remedy. Zero often turns a feature off, so only a role's own rule can reject it."""
+    if re.search(r"(^|[_.])port$", label) and not 0 <= number <= 65535:
+        return "not a valid port", "Set a port from 1 to 65535."
+    if AMOUNT.search(label) and number < 0:
+        return "negative", "Set a positive number, or remove the setting to use its default."
+    if label.endswith("_percent") and not label.endswith("_tolerance_percent") and number > 100:
+        return "more than 100 %", "Set at most 100."
+    return None
+
+
+def _numbers(label: str, value: Any, option: dict[str, Any]) -> Iterator[tuple[str, str]]:
     if isinstance(value, list) and option.get("options"):
         for number, entry in enumerate(value):
-            yield from _ports(f"{label}[{number}]", entry, {**option, "type": "dict"})
+            yield from _numbers(f"{label}[{number}]", entry, {**option, "type": "dict"})
     elif isinstance(value, dict) and option.get("options"):
         for name, spec in option["options"].items():
-            yield from _ports(f"{label}.{name}", value.get(name), spec)
-    elif re.search(r"(^|[_.])port$", label) and option.get("type") == "int" and re.fullmatch(r"-?\d+", str(value)):
-        yield label, int(value)
+            yield from _numbers(f"{label}.{name}", value.get(name), spec)
+    elif option.get("type") in ("int", "float") and re.fullmatch(r"-?\d+(\.\d+)?", str(value)):
+        yield label, str(value)
 
 
 def own_settings(inventory: Inventory) -> list[Problem]:
@@ -236,4 +250,4 @@ def own_settings(inventory: Inventory) -> list[Problem]:
     return problems
 
 
-RULES = (types, ports, own_settings)
+RULES = (types, ranges, own_settings)

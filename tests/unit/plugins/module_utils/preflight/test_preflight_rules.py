@@ -342,12 +342,12 @@ def test_tasks_that_the_broker_gives_up_before_the_worker(deliveries, refused):
     ],
 )
 def test_ports(port, phrase):
-    found = typed.ports(inventory("redis", "redis", redis_port=port, redis_mode="cluster"))
+    found = typed.ranges(inventory("redis", "redis", redis_port=port, redis_mode="cluster"))
     assert [phrase in problem.what for problem in found] == ([True] if phrase else [])
 
 
 def test_ports_in_a_table():
-    found = typed.ports(inventory("load_balancers", "haproxy", haproxy_tcp_frontends=[{"port": 80}, {"port": 70000}]))
+    found = typed.ranges(inventory("load_balancers", "haproxy", haproxy_tcp_frontends=[{"port": 80}, {"port": 70000}]))
     assert [problem.what for problem in found] == ["haproxy_tcp_frontends[1].port is 70000, which is not a valid port."]
 
 
