@@ -401,7 +401,7 @@ class CallbackModule(CallbackBase):
     # --- saying ---------------------------------------------------------------------------------------------------
 
     def _telling(self, failures, answers):
-        if all(lib.is_refusal(_message(failure["result"])) for failure in failures):
+        if all(map(_names_its_cause, failures)):
             return []
         sources = [
             (f"{host} {name}", body) for host, text in answers.items() for name, body in lib.log_sections(text).items()
@@ -442,13 +442,13 @@ class CallbackModule(CallbackBase):
             self._display.display(line, color=color)
 
         self._display.banner("WHY IT FAILED")
-        told = {}
+        told, complete = {}, {_message(failure["result"]) for failure in failures if _names_its_cause(failure)}
         for failure in failures:
             told.setdefault((failure["task"], failure["how"], _message(failure["result"])), []).append(failure["host"])
         for (task, how, message), hosts in list(told.items())[:3]:
             hosts = list(dict.fromkeys(hosts))
             shown = ", ".join(hosts[:4]) + (f" and {len(hosts) - 4} more" if len(hosts) > 4 else "")
-            text = message if lib.is_refusal(message) else (message or "no message").splitlines()[0][:300]
+            text = message if message in complete else (message or "no message").splitlines()[0][:300]
             say(f"{shown}: {task}: {how}: {text}", C.COLOR_ERROR)
         if len(told) > 3:
             say(f"and {len(told) - 3} more", C.COLOR_ERROR)
@@ -513,6 +513,12 @@ class CallbackModule(CallbackBase):
         bundles = sorted(name for name in os.listdir(root) if BUNDLE_NAME.match(name))
         for name in bundles[: -max(self.get_option("keep"), 1)]:
             shutil.rmtree(os.path.join(root, name), ignore_errors=True)
+
+
+def _names_its_cause(failure):
+    """An application's failure quotes its build or container. The host's logs are about other components."""
+    of_application = re.search(r"/roles/applications/|/application_(exec|release|rollback)\.yml", failure["path"] or "")
+    return bool(of_application) or lib.is_refusal(_message(failure["result"]))
 
 
 def _plain(value):

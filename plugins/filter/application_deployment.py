@@ -43,7 +43,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 _value:
-  description: The options C(name), C(state), C(delete_data) and C(services).
+  description: The options C(name), C(state), C(delete_data), C(services), C(other_services) and C(setup).
   type: dict
 """
 
@@ -54,6 +54,26 @@ from ansible.errors import AnsibleFilterError
 from ansible_collections.sutazai.platform.plugins.module_utils.application_content.images import credentials
 
 Entries = Sequence[Mapping[str, Any]]
+
+
+def setup(application: Mapping[str, Any]) -> dict[str, Any]:
+    """What other roles deploy for the application. Paths on the controller differ between controllers, and are left out."""
+    settings = application.get("settings", {})
+    services = [*application["services"], *application.get("other_services", ())]
+    routes = {each["name"]: settings.get("routes", {}).get(each["name"]) for each in services if each.get("route")}
+    stores = {
+        kind: [{key: value for key, value in store.items() if key != "init_files"}, settings.get(kind)]
+        for kind, store in application.get("stores", {}).items()
+    }
+    volumes = [
+        {
+            **{key: each[key] for key in ("docker_name", "storage")},
+            "directories": sorted(directory["path"] for directory in each["directories"]),
+        }
+        for each in sorted(application.get("volumes", ()), key=lambda each: each["docker_name"])
+    ]
+    parts = {key: [settings[key]] for key in ("egress", "scaling", "backup") if key in settings}
+    return {**parts, "network": application.get("network"), "routes": routes, "stores": stores, "volumes": volumes}
 
 
 def application_deployment(
@@ -80,7 +100,12 @@ def application_deployment(
         if username and not swarm["image"].startswith("sha256:"):
             swarm.update(registry_username=username, registry_password=password)
         services.append({**service, "swarm": swarm})
-    return {**{key: application[key] for key in ("name", "state", "delete_data")}, "services": services}
+    return {
+        **{key: application[key] for key in ("name", "state", "delete_data")},
+        "services": services,
+        "other_services": application.get("other_services", []),
+        "setup": setup(application),
+    }
 
 
 class FilterModule:

@@ -1,16 +1,17 @@
 #!/usr/bin/python
 # Apache License 2.0 (see LICENSE)
-"""Delete the files and built images that the applications no longer need on a host."""
+"""Delete the files and images that the applications no longer need on a host."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: application_cleanup
-short_description: Delete the files and built images that the applications no longer need
+short_description: Delete the files and images that the applications no longer need
 version_added: 0.2.0
 author: SutazAI platform team (@sutazai)
 description:
   - Deletes the listed applications' file versions and built images, except those in O(keep) and those that a running container uses.
+  - Also deletes the unused images that M(sutazai.platform.application_images) recorded, unless they have received another tag.
 extends_documentation_fragment: [sutazai.platform.swarm]
 options:
   names:
@@ -98,6 +99,17 @@ class Cleanup:
                     if repository_of(name) in repositories:
                         self.delete_image(name)
 
+    def pulled_images(self, keep: set[str]) -> None:
+        for name in self.given["names"]:
+            for receipt in sorted(images.receipts(self.given["directory"], name).glob("sha256:*")):
+                found = daemon.inspect(self.engine, receipt.name)
+                tags = set(found.get("RepoTags") or ())
+                names = [receipt.name, *tags, *(found.get("RepoDigests") or ())]
+                if found and keep.isdisjoint(names) and tags <= {receipt.read_text()}:
+                    self.delete_image(receipt.name)
+                if not self.check_mode and (not found or receipt.name in self.deleted):
+                    receipt.unlink()
+
     def delete_image(self, name: str) -> None:
         try:
             if not self.check_mode:
@@ -112,7 +124,9 @@ class Cleanup:
         containers, keep = self.engine.get("/containers/json?all=1"), set(self.given["keep"])
         running = [each for each in containers if each["State"] not in ("exited", "dead")]
         self.files(keep | {mount.get("Source") for each in running for mount in each.get("Mounts") or ()})
-        self.built_images(keep | {each["ImageID"] for each in containers})
+        keep |= {each["ImageID"] for each in containers}
+        self.built_images(keep)
+        self.pulled_images(keep)
 
 
 def main() -> None:

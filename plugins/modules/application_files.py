@@ -64,6 +64,10 @@ images:
   returned: success
   type: list
   elements: dict
+ipvs:
+  description: Whether the host's kernel has IPVS, for M(sutazai.platform.application_services).
+  returned: success
+  type: bool
 missing_versions:
   description: The versions that the host lacked before this task.
   returned: success
@@ -87,6 +91,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import (
     CONNECTION_ARGUMENTS,
     Engine,
+    has_ipvs,
     load_image,
 )
 
@@ -144,7 +149,7 @@ def main() -> None:
             msg=f"Docker loaded {archives[0]}, but does not list its image IDs. Push the images to a registry instead, "
             "or switch Docker to the overlay2 storage driver."
         )
-    module.exit_json(changed=bool(transfer), missing_versions=versions, missing_archives=archives)
+    module.exit_json(changed=bool(transfer), missing_versions=versions, missing_archives=archives, ipvs=has_ipvs())
 
 
 if __name__ == "__main__":

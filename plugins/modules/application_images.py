@@ -10,7 +10,7 @@ short_description: Pull the applications' images that a host lacks
 version_added: 0.2.0
 author: SutazAI platform team (@sutazai)
 description:
-  - Pins each image that has no C(reference) yet to the version that this host has under its name. Pulls the image only if the host has none.
+  - Pins each image that has no C(reference) yet to the version that this host has under its name. Pulls the image as its C(pull_policy) requires.
   - Pulls each pinned image that the host lacks, and points the image's tag to it, so that all hosts agree about the tag.
   - Fails with a list of all images that are not available.
 extends_documentation_fragment: [sutazai.platform.swarm]
@@ -26,12 +26,15 @@ options:
     description: For each application, a list of C(registry), C(username) and C(password).
     type: dict
     required: true
+  directory:
+    description: The directory in which the module records the pulled and loaded images for M(sutazai.platform.application_cleanup).
+    type: path
   timeout_seconds:
     description: Timeout for pulling an image, in seconds.
     type: int
     default: 1800
 attributes:
-  check_mode: {support: partial, description: Reports the missing images., details: Does not check that a registry has them.}
+  check_mode: {support: partial, description: Reports the missing images., details: Does not query a registry.}
 """
 
 EXAMPLES = r"""
@@ -54,11 +57,13 @@ missing:
   elements: dict
 """
 
+from pathlib import Path
 from typing import Any
 from urllib.parse import urlencode
 
 from ansible_collections.sutazai.platform.plugins.module_utils.application_content import daemon, images
 from ansible_collections.sutazai.platform.plugins.module_utils.application_content.trees import ContentError
+from ansible_collections.sutazai.platform.plugins.module_utils.common import durable
 from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import image
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import (
@@ -82,6 +87,13 @@ class Host:
             self.missing.append(wanted)
             return wanted
         found = daemon.inspect(self.engine, reference)
+        if found and images.needs_refresh(wanted) and not self.check_mode:
+            old, found = found, self.pull(wanted["application"], reference)
+            self.missing += [wanted] if found["Id"] != old["Id"] else []
+        if not found and wanted.get("pull_policy") == "never" and wanted["source"] == "name":
+            if not (wanted["id"] and daemon.inspect(self.engine, wanted["id"])):
+                raise ContentError("the host lacks the image, and pull_policy is never")
+            return {**wanted, "reference": wanted["id"]}
         if not found:
             try:
                 if not self.check_mode:
@@ -97,6 +109,8 @@ class Host:
             return wanted
         if wanted["source"] == "name" and "@" not in name and name not in (found.get("RepoTags") or ()):
             self.tag(found["Id"], name)
+        if wanted["source"] == "archive" or (wanted["source"] == "name" and wanted in self.missing):
+            self.record(wanted, found["Id"])
         reference = wanted["reference"] or images.pinned_reference(name, found)
         return {**wanted, "id": found["Id"], "reference": reference, "platform_labels": images.platform_labels(found)}
 
@@ -108,6 +122,14 @@ class Host:
         if not (found := daemon.inspect(self.engine, reference)):
             raise ContentError("Docker does not list the image after pulling it")
         return found
+
+    def record(self, wanted: dict[str, Any], image_id: str) -> None:
+        if (directory := self.given.get("directory")) and not self.check_mode:
+            receipt = images.receipts(directory, wanted["application"]) / image_id
+            if not receipt.exists():
+                Path(directory).mkdir(mode=0o700, parents=True, exist_ok=True)
+                receipt.parent.mkdir(parents=True, exist_ok=True)
+                durable.write(receipt, wanted["name"])
 
     def tag(self, image_id: str, name: str) -> None:
         if name == image_id:
@@ -124,12 +146,14 @@ def main() -> None:
             **CONNECTION_ARGUMENTS,
             "images": {"type": "list", "elements": "dict", "required": True},
             "logins": {"type": "dict", "required": True},
+            "directory": {"type": "path"},
             "timeout_seconds": {"type": "int", "default": 1800},
         },
         supports_check_mode=True,
     )
     host, provided, problems = Host(module), [], []
-    for wanted in module.params["images"]:
+    # A tag moves before any other service is pinned to it.
+    for wanted in sorted(module.params["images"], key=images.needs_refresh, reverse=True):
         try:
             provided.append(host.provide(wanted))
         except daemon.FAILURES as error:

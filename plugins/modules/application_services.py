@@ -23,9 +23,9 @@ options:
     type: str
     required: true
   state:
-    description: Whether the application's services should exist.
+    description: Whether the application's services should exist. V(previous) restores the services that the last deployment with O(setup) changed.
     type: str
-    choices: [present, absent]
+    choices: [present, absent, previous]
     default: present
   delete_data:
     description: >-
@@ -37,9 +37,33 @@ options:
     description:
       - The services, as the lookup P(sutazai.platform.applications#lookup) returns them. Required if O(state=present).
       - Each has C(name), C(depends_on), C(pinned_volumes) and C(swarm), which holds options of
-        M(sutazai.platform.swarm_service). Other keys are ignored.
+        M(sutazai.platform.swarm_service). C(restart_with) and C(endpoint_mode) are optional. Other keys are ignored.
     type: list
     elements: dict
+  other_services:
+    description: Services that keep their specification, in the format of O(services). A dependency's update can restart them.
+    type: list
+    elements: dict
+    default: []
+  setup:
+    description: >-
+      The application's stores, routes, volumes and network, from the filter P(sutazai.platform.application_deployment#filter).
+      The module records their hashes on O(nodes).
+    type: dict
+  release:
+    description: Whether to fail if O(setup) differs from the recorded hashes.
+    type: bool
+    default: false
+  endpoint_mode:
+    description: >-
+      The mode of the services that have no C(endpoint_mode). A new mode recreates a service. With V(auto), a deployed service keeps its
+      mode, and a new service gets V(vip) if all nodes have IPVS. Without this option, C(swarm.endpoint_mode) applies.
+    type: str
+    choices: [auto, vip, dnsrr]
+  ipvs:
+    description: Whether a node's kernel has IPVS, by the node's address. A node label keeps the value for later runs.
+    type: dict
+    default: {}
   nodes:
     description:
       - Addresses of the nodes that have the application's networks, files and proxies. The module labels these nodes,
@@ -91,6 +115,16 @@ removed:
   returned: always
   type: list
   elements: str
+restarted:
+  description: Names of the Swarm services that were restarted after a dependency's update. Empty in check mode.
+  returned: always
+  type: list
+  elements: str
+failed_tasks:
+  description: ID of one task of each failed service, for M(sutazai.platform.application_tasks_info).
+  returned: always
+  type: list
+  elements: str
 pinned:
   description: Host name of the node that holds each local volume.
   returned: always
@@ -98,8 +132,8 @@ pinned:
 """
 
 from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule
-from ansible_collections.sutazai.platform.plugins.module_utils.swarm import application
-from ansible_collections.sutazai.platform.plugins.module_utils.swarm.deployment import Deployment
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm import application, dependents
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.deployment import Context, Deployment
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import (
     CONNECTION_ARGUMENTS,
     Engine,
@@ -118,17 +152,23 @@ def main() -> None:
         argument_spec={
             **CONNECTION_ARGUMENTS,
             "name": {"type": "str", "required": True},
-            "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
+            "state": {"type": "str", "choices": ["present", "absent", "previous"], "default": "present"},
             "delete_data": {"type": "bool", "default": False},
             "services": {"type": "list", "elements": "dict"},
+            "other_services": {"type": "list", "elements": "dict", "default": []},
+            "setup": {"type": "dict"},
+            "release": {"type": "bool", "default": False},
+            "endpoint_mode": {"type": "str", "choices": ["auto", "vip", "dnsrr"]},
+            "ipvs": {"type": "dict", "default": {}},
             "nodes": {"type": "list", "elements": "str"},
             "wait_seconds": {"type": "int", "default": 600},
             "parallel_services": {"type": "int", "default": PARALLEL_SERVICES},
         },
         supports_check_mode=True,
         required_if=[("state", "present", ("services",))],
+        required_by={"endpoint_mode": ("setup", "nodes")},
     )
-    given, absent = module.params, module.params["state"] == "absent"
+    given, state = module.params, module.params["state"]
     if given["parallel_services"] < 1:
         module.fail_json(msg=f"parallel_services is {given['parallel_services']}. Set it to 1 or more.")
     engine = Engine(given["socket"], newest=True)
@@ -141,13 +181,17 @@ def main() -> None:
         given["parallel_services"],
     )
     try:
-        planned = [] if absent else application.planned(given["name"], given["services"], given["nodes"] is not None)
+        services, others = given["services"] if state == "present" else [], given["other_services"]
+        planned = application.planned(given["name"], services, given["nodes"] is not None, others)
         if module.check_mode and no_swarm_yet(engine):
             deployment.result.update(changed=bool(planned), created=[each.options["name"] for each in planned])
-        elif absent:
+        elif state == "previous":
+            deployment.roll_back()
+        elif state == "absent":
             deployment.remove(forget_volumes=given["delete_data"])
         else:
-            deployment.apply(planned, given["nodes"])
+            options = {key: given[key] for key in ("setup", "release", "ipvs", "endpoint_mode") if given[key]}
+            deployment.apply(planned, given["nodes"], Context(dependents.links(services + others), **options))
     except (ServiceError, PinError, WrongConstraint, EngineRefused, EngineUnreachable) as failure:
         module.fail_json(msg=str(failure), **deployment.result)
     module.exit_json(**deployment.result)

@@ -10,7 +10,7 @@ short_description: List the paths and images that the Swarm's services and their
 version_added: 0.2.0
 author: SutazAI platform team (@sutazai)
 description:
-  - Reads the current and the previous specification of every service. Run the module on a manager.
+  - Reads the current and the previous specification of every service, and the applications' earlier releases. Run the module on a manager.
 extends_documentation_fragment: [sutazai.platform.swarm]
 attributes:
   check_mode: {support: full, description: Changes nothing.}
@@ -31,6 +31,7 @@ used:
 """
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm import history
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import (
     CONNECTION_ARGUMENTS,
     Engine,
@@ -38,19 +39,25 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine impo
     EngineUnreachable,
     no_swarm_yet,
 )
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.image import repository_of
 
 
 def main() -> None:
     module = AnsibleModule(argument_spec=CONNECTION_ARGUMENTS, supports_check_mode=True)
     engine = Engine(module.params["socket"])
     try:
-        services = [] if module.check_mode and no_swarm_yet(engine) else engine.get("/services") or []
+        empty = module.check_mode and no_swarm_yet(engine)
+        services, configs = ([] if empty else engine.get(path) or [] for path in ("/services", "/configs"))
     except (EngineRefused, EngineUnreachable) as error:
         module.fail_json(msg=str(error))
     used = set()
-    for specification in (each[key] for each in services for key in ("Spec", "PreviousSpec") if each.get(key)):
+    deployed = [each[key] for each in services for key in ("Spec", "PreviousSpec") if each.get(key)]
+    for specification in deployed + history.specifications(configs):
         container = specification["TaskTemplate"].get("ContainerSpec") or {}
         used |= {container.get("Image"), *(mount.get("Source") for mount in container.get("Mounts") or ())}
+        name, _at, digest = container.get("Image", "").partition("@")
+        if digest:  # Docker lists name:tag@digest without the tag
+            used.add(f"{repository_of(name)}@{digest}")
     module.exit_json(changed=False, used=sorted(each for each in used if each))
 
 

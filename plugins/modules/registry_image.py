@@ -84,6 +84,7 @@ from contextlib import suppress
 from urllib.error import HTTPError, URLError
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.sutazai.platform.plugins.module_utils.application_content.registry_storage import locked
 from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import send
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import image as docker_image
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import registry
@@ -195,7 +196,8 @@ def main() -> None:
         if result["changed"] and module.check_mode:
             result["digest"] = ""
         elif result["changed"]:
-            publisher.publish()
+            with locked(given["auth_file"]):
+                publisher.publish()
             found, result["digest"] = publisher.published()
             if found != result["id"]:
                 module.fail_json(

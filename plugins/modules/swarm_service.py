@@ -386,6 +386,10 @@ options:
         description: Whether the mount is read-only.
         type: bool
         default: false
+      no_copy:
+        description: Whether an empty volume stays empty, instead of receiving the image's files.
+        type: bool
+        default: false
       driver:
         description: Driver with which a node creates a missing volume. If empty, the driver is V(local).
         type: str

@@ -81,3 +81,14 @@ def save(engine: Engine, name: str, path: str, timeout: int) -> None:
             raise ContentError(f"Cannot save {name}: {response.read().decode(errors='replace').strip()}")
         with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
             shutil.copyfileobj(response, file)
+
+
+def logs(engine: Engine, container: Mapping[str, Any], lines: int) -> str:
+    with closing(_Connection(engine.socket, 30)) as connection:
+        connection.request("GET", f"{engine.prefix}/containers/{container['Id']}/logs?stdout=1&stderr=1&tail={lines}")
+        response = connection.getresponse()
+        # An error and a terminal's output are plain text. Other output has a header before each part.
+        output = response.read() if response.status != 200 or container["Config"]["Tty"] else b""
+        while header := response.read(8):
+            output += response.read(int.from_bytes(header[4:]))
+    return output.decode(errors="replace")

@@ -7,6 +7,7 @@ import json
 import re
 import tarfile
 from collections.abc import Iterable, Mapping
+from pathlib import Path
 from typing import Any
 
 from ansible_collections.sutazai.platform.plugins.module_utils.application_content.trees import ContentError
@@ -40,10 +41,11 @@ def archive_images(path: str) -> dict[str, list[str]]:
 def stock_images(application: Mapping[str, Any], archives: Iterable[Mapping[str, list[str]]]) -> list[dict[str, Any]]:
     """The images that are not built. Only an image from an archive has an ID yet."""
     ids = {name: image_id for archive in archives for image_id, names in archive.items() for name in names}
-    users: dict[str, list[str]] = {}
+    users: dict[tuple[str, str], list[str]] = {}
     for service in application["services"]:
         if not service["build"]:
-            users.setdefault(short_name(service["swarm"]["image"]), []).append(service["name"])
+            policy = service.get("pull_policy") or ""
+            users.setdefault((short_name(service["swarm"]["image"]), policy), []).append(service["name"])
     return [
         {
             "application": application["name"],
@@ -52,9 +54,21 @@ def stock_images(application: Mapping[str, Any], archives: Iterable[Mapping[str,
             "id": ids.get(name, ""),
             "reference": ids.get(name, ""),
             "source": "archive" if name in ids else "name",
+            "pull_policy": policy,
         }
-        for name, services in users.items()
+        for (name, policy), services in users.items()
     ]
+
+
+def needs_refresh(wanted: Mapping[str, Any]) -> bool:
+    """Only the manager that pins an image checks its tag. A periodic policy checks in every run."""
+    policy = wanted.get("pull_policy", "")
+    return not wanted["reference"] and policy.startswith(("always", "daily", "weekly", "every_", "refresh"))
+
+
+def receipts(directory: str, application: str) -> Path:
+    """Has a file for each image that the platform pulled or loaded, and may delete. The file contains the image's name."""
+    return Path(directory, ".images", application)
 
 
 def login_host(registry: str) -> str:

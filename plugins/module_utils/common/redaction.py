@@ -154,6 +154,11 @@ def _one(character):
     return "(?:" + "|".join(ways) + ")"
 
 
+def _literal(value: str) -> str:
+    """A placeholder such as the key `local` must not damage the word `localhost`."""
+    return re.escape(value) + ("(?![a-z])" if re.fullmatch("[a-z]{,8}", value) else "")
+
+
 def redacted_file(text: str) -> str:
     """A configuration file without the values of its secret settings, whatever their form.
 
@@ -211,7 +216,7 @@ class Redactor:
             encoded.add(base64.b64encode(raw).decode().rstrip("="))
             encoded.add(base64.urlsafe_b64encode(raw).decode().rstrip("="))
             encoded.add(quote(value, safe="", errors="surrogatepass"))
-        self._literal = self._pattern(values | {value for value in encoded if len(value) >= MIN_LENGTH}, re.escape)
+        self._literal = self._pattern(values | {value for value in encoded if len(value) >= MIN_LENGTH}, _literal)
         # Escapes are looked for only where something is escaped: a plain value can only appear as \x41 or %41.
         self._plain = {value for value in values if value.isascii() and value.isalnum()}
         self._odd = values - self._plain

@@ -33,6 +33,7 @@ class Planned:
     depends_on: list[str]
     volumes: list[str]
     options: dict[str, Any]
+    endpoint_mode: str = ""
 
 
 def services_of(application: str, services: Iterable[Json]) -> dict[str, Json]:
@@ -67,11 +68,16 @@ def _healthcheck(check: Json, mode: str) -> Json:
     }
 
 
-def _options(application: str, name: str, given: Json) -> dict[str, Any]:
+def validated(name: str, given: Json) -> dict[str, Any]:
     checked = ArgumentSpecValidator(SERVICE_ARGUMENTS).validate(given)
     if checked.error_messages:
-        raise ServiceError(f"The service {name} of {application} has an invalid option: {checked.error_messages[0]}")
+        raise ServiceError(f"The service {name} has an invalid option: {checked.error_messages[0]}")
     options: dict[str, Any] = checked.validated_parameters
+    return {**options, "give_up_after": options["give_up_after"] or GIVE_UP_AFTER}
+
+
+def _options(application: str, name: str, given: Json) -> dict[str, Any]:
+    options = validated(f"{name} of {application}", given)
     if not options["image"]:
         raise ServiceError(f"The service {name} of {application} has no image. Set image or build.")
     options["labels"] = {**options["labels"], model.APPLICATION: application}
@@ -82,13 +88,15 @@ def _options(application: str, name: str, given: Json) -> dict[str, Any]:
     options["mounts"] = [
         {**mount, "labels": {**mount["labels"], model.APPLICATION: application}} for mount in options["mounts"]
     ]
-    options["give_up_after"] = options["give_up_after"] or GIVE_UP_AFTER
     options["healthcheck"] = _healthcheck(options["healthcheck"], options["mode"])
     return options
 
 
-def planned(application: str, services: Sequence[Json], only_prepared: bool) -> list[Planned]:
-    """The validated services, each after the services that it depends on."""
+def planned(
+    application: str, services: Sequence[Json], only_prepared: bool, others: Sequence[Json] = ()
+) -> list[Planned]:
+    """The validated services, each after the services that it depends on. No service waits for `others`."""
+    unchanged = {each["name"] for each in others}
     found: dict[str, Planned] = {}
     for entry in services:
         name = entry.get("name")
@@ -99,9 +107,9 @@ def planned(application: str, services: Sequence[Json], only_prepared: bool) -> 
         options = _options(application, name, entry["swarm"])
         if only_prepared:
             options["constraints"] = [*options["constraints"], f"node.labels.{prepared.label(application)} == true"]
-        found[name] = Planned(
-            name, list(entry.get("depends_on") or []), sorted(entry.get("pinned_volumes") or []), options
-        )
+        needed = [other for other in entry.get("depends_on") or [] if other not in unchanged]
+        volumes = sorted(entry.get("pinned_volumes") or [])
+        found[name] = Planned(name, needed, volumes, options, entry.get("endpoint_mode") or "")
     for service in found.values():
         if unknown := sorted(set(service.depends_on) - set(found)):
             raise ServiceError(

@@ -1,13 +1,24 @@
 # Apache License 2.0 (see LICENSE)
-"""Validates, deploys or removes the services of an application, with their node labels, secrets and configs."""
+"""Validates, deploys, rolls back or removes the services of an application, with their node labels, secrets and configs."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cached_property
 from typing import Any
 
-from ansible_collections.sutazai.platform.plugins.module_utils.swarm import application, pins, prepared
+from ansible_collections.sutazai.platform.plugins.module_utils.applications.order import start_order
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm import (
+    application,
+    dependents,
+    endpoints,
+    pins,
+    prepared,
+    setup,
+)
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import service as model
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.history import History
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.managed import (
     Change,
     Cluster,
@@ -17,10 +28,27 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm.managed imp
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.rollout import PARALLEL_SERVICES, Rollout
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.state import node_of
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.stored import Stored
 
 
 def _labels(node: Json) -> dict[str, str]:
     return dict(node["Spec"].get("Labels") or {})
+
+
+def _in_order(names: Collection[str], links: Mapping[str, Collection[str]]) -> list[application.Planned]:
+    graph = {name: [other for other in links.get(name, ()) if other in names] for name in names}
+    return [application.Planned(name, graph[name], [], {}) for name in start_order(graph)]
+
+
+@dataclass(frozen=True)
+class Context:
+    """`links` comes from `dependents.links`. The module application_services documents the other fields."""
+
+    links: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    setup: Json = field(default_factory=dict)
+    release: bool = False
+    ipvs: Mapping[str, bool] = field(default_factory=dict)
+    endpoint_mode: str = ""
 
 
 class Deployment:
@@ -40,21 +68,37 @@ class Deployment:
             "created": [],
             "updated": [],
             "removed": [],
+            "restarted": [],
+            "failed_tasks": [],
             "pinned": {},
             "diff": [],
         }
 
+    @cached_property
+    def history(self) -> History:
+        return History(self.cluster, self.name)
+
     def remove(self, forget_volumes: bool) -> None:
         def dropped(key: str) -> bool:
-            return key == prepared.label(self.name) or (forget_volumes and key.startswith(pins.label(self.name)))
+            own = (prepared.label(self.name), setup.label(self.name))
+            return key in own or (forget_volumes and key.startswith(pins.label(self.name)))
 
-        self._remove(list(application.services_of(self.name, self.engine.get("/services")).values()))
+        self._remove(list(self._present().values()))
         self._label_nodes(self.cluster.nodes, {}, dropped)
         if not self.check_mode:
+            self.history.delete()
             self._remove_files()
 
-    def apply(self, planned: Sequence[application.Planned], addresses: Sequence[str] | None) -> None:
+    def apply(
+        self, planned: Sequence[application.Planned], addresses: Sequence[str] | None, context: Context | None = None
+    ) -> None:
         """Everything is validated before the first change. `addresses` are those of the nodes that this run has prepared."""
+        context = context or Context()
+        self._require_no_restore()
+        pins.require_moved(self.name, context.setup.get("volumes", ()), self.cluster.nodes)
+        fingerprint = setup.fingerprint(context.setup, self.cluster.salt)
+        if context.release:
+            setup.require(self.name, fingerprint, self.cluster.nodes)
         everything = self.engine.get("/services")
         present = application.services_of(self.name, everything)
         names = {each.options["name"] for each in planned}
@@ -63,10 +107,16 @@ class Deployment:
                 f"The Swarm services {', '.join(taken)} exist, but do not belong to the application {self.name}. "
                 "Remove them with `docker service rm`, or rename the application."
             )
+        if missing := sorted({other for name in names for other in context.links.get(name, ())} - names - set(present)):
+            raise ServiceError(f"No service was changed, because {missing[0]} is not deployed. Add it to the release.")
+        kept = {name: each for name, each in present.items() if name in names or name in context.links}
+        nodes = self.cluster.nodes if addresses is None else self._labelled(addresses, fingerprint, context.ipvs)
         services = {
             each.name: Service(self.cluster, application.pinned_options(self.name, each), self.warn, scope=self.name)
             for each in planned
         }
+        if context.endpoint_mode:
+            self._choose_endpoints(planned, services, kept, nodes, context)
         for service in services.values():
             service.add_defaults(present.get(service.name), application.ENVIRONMENT, application.SYSCTLS)
         for service in () if self.check_mode else services.values():
@@ -74,19 +124,117 @@ class Deployment:
         application.require_same_volumes(
             [service["Spec"] for service in present.values()], [each.compare(None).wanted for each in services.values()]
         )
-        nodes = self.cluster.nodes if addresses is None else self._labelled(addresses)
-        self._label_nodes(nodes, self._places(planned, present, nodes), lambda _key: False)
+        places, removed = self._places(planned, present, nodes), sorted(set(present) - set(kept))
+        updated = [each.name for each in services.values() if each.compare(present.get(each.name)).starts_tasks]
+        if context.setup and (present or self.history.last) and (updated or removed) and not self.check_mode:
+            before = {name: present[name]["Spec"] if name in present else None for name in updated + removed}
+            self.history.start(before, context.links, {fingerprint, *self._setup()})
+        self._label_nodes(nodes, places, lambda _key: False)
         # First, so that a renamed service never runs twice on one volume.
-        self._remove([service for name, service in sorted(present.items()) if name not in names])
+        self._remove([present[name] for name in removed])
+        self._deploy(services, planned, present, context.links, [*updated, *self.history.unfinished])
+
+    def roll_back(self) -> None:
+        """Restores what the last release replaced. A second rollback changes nothing."""
+        self._require_no_restore()
+        if not (last := self.history.last):
+            raise ServiceError(f"No earlier release of {self.name} is recorded. Release the earlier files instead.")
+        if len({*last["setup"], *self._setup()}) > 1:
+            raise ServiceError(
+                f"No service was changed, because the earlier release of {self.name} had other stores, volumes, routes "
+                "or settings, or an older collection deployed it. Restore the earlier files, and run sutazai.platform.site."
+            )
+        present, before = self._present(), last["before"]
+        jobs = sorted(name for name in before if model.is_job(before[name] or present.get(name, {}).get("Spec", {})))
+        if jobs:
+            self.warn(f"The rollback neither repeats nor reverts these jobs: {', '.join(jobs)}.")
+        services = {name: Stored(self.cluster, spec) for name, spec in before.items() if spec and name not in jobs}
+        self._remove([present[name] for name in before if not before[name] and name in present and name not in jobs])
+        # The earlier version of any service may need a service that the release removed.
+        returning = [name for name in services if name not in last["links"]]
+        graph = {name: [*needed, *returning] for name, needed in last["links"].items()}
+        self._deploy(services, _in_order(services, graph), present, last["links"], services)
+
+    def _require_no_restore(self) -> None:
+        if any(_labels(node).get(prepared.label(self.name)) == "restoring" for node in self.cluster.nodes):
+            raise ServiceError(
+                f"A restore of {self.name} is running or was interrupted. Finish it with the playbook restore."
+            )
+
+    def _present(self) -> dict[str, Json]:
+        return application.services_of(self.name, self.engine.get("/services"))
+
+    def _setup(self) -> set[str]:
+        return set(setup.deployed(self.name, self.cluster.nodes).values())
+
+    def _choose_endpoints(
+        self,
+        planned: Sequence[application.Planned],
+        services: Mapping[str, Service],
+        present: Mapping[str, Json],
+        nodes: Sequence[Json],
+        context: Context,
+    ) -> None:
+        lacking = endpoints.without_ipvs(node for node in nodes if prepared.label(self.name) in _labels(node))
+        specs = {name: each["Spec"] for name, each in present.items()}
+        specs |= {each.name: each.compare(None).wanted for each in services.values()}
+        subnet = context.setup["network"]["overlay_subnet"]
+        free = endpoints.free_addresses(subnet, specs.values(), len(nodes), self.parallel)
+        modes = endpoints.choose(planned, present, context.endpoint_mode, lacking, free)
+        for service in services.values():
+            service.given["endpoint_mode"] = modes[service.name]
+        called = {name for needed in context.links.values() for name in needed}
+        automatic = {
+            each.options["name"] for each in planned if each.options["mode"] != "job" and not each.endpoint_mode
+        }
+        unstable = sorted(name for name in called & automatic if modes[name] == "dnsrr")
+        if unstable and context.endpoint_mode == "auto":
+            self.warn(
+                f"The addresses of {', '.join(unstable)} change with each container. An update restarts the dependents, "
+                "but after a crash, a client such as nginx keeps the old address. For stable addresses, "
+                + (f"install a kernel with IPVS on {', '.join(lacking)}, and " if lacking else "")
+                + "set applications_endpoint_mode to vip, which recreates the services."
+            )
+
+    def _deploy(
+        self,
+        services: Mapping[str, Service],
+        planned: Sequence[application.Planned],
+        present: Mapping[str, Json],
+        links: Json,
+        updated: Collection[str],
+    ) -> None:
         if self.check_mode:
             for service in services.values():
                 self._record(service.name, service.compare(present.get(service.name)))
             return
+        problems = self._roll_out(services, planned, self._record)
+        # Also after a failure, because Swarm's own rollback starts new containers.
+        if updated and any(links.values()):
+            present, tasks = self._present(), application.by_service(self.engine.get("/tasks"))
+            names = self.result["restarted"] = dependents.outdated(links, updated, present, tasks)
+            restarts = {name: Stored(self.cluster, present[name]["Spec"], restart=True) for name in names}
+            problems += self._roll_out(restarts, _in_order(restarts, links), lambda _name, _change: None)
+        if problems:
+            raise ServiceError("\n".join(problems))
+        self.history.finish()
+        self._remove_files()
+
+    def _roll_out(
+        self,
+        services: Mapping[str, Service],
+        planned: Sequence[application.Planned],
+        record: Callable[[str, Change], None],
+    ) -> list[str]:
+        """Returns the problems."""
         try:
-            Rollout(self.engine, self.name, services, self.seconds, self.parallel, self._record).run(planned)
+            Rollout(self.engine, self.name, services, self.seconds, self.parallel, record).run(planned)
+        except ServiceError as error:
+            self.result["failed_tasks"] += [each.failed_task for each in services.values() if each.failed_task]
+            return [str(error)]
         finally:
             self.result["changed"] |= any(service.changed for service in services.values())
-        self._remove_files()
+        return []
 
     def _places(
         self, planned: Sequence[application.Planned], present: dict[str, Json], nodes: Sequence[Json]
@@ -99,8 +247,8 @@ class Deployment:
         users = [(each.options, each.volumes) for each in planned]
         return pins.choose(self.name, users, nodes, tasks, in_use)
 
-    def _labelled(self, addresses: Sequence[str]) -> list[Json]:
-        """The nodes as they will be when the prepared ones have their label."""
+    def _labelled(self, addresses: Sequence[str], fingerprint: str, ipvs: Mapping[str, bool]) -> list[Json]:
+        """The nodes as they will be when the prepared ones have their labels."""
         members = [node_of(dict(node)) for node in self.cluster.nodes]
         ids = {node.id for node in members if node.state == "ready" and node.address in addresses}
         key = prepared.label(self.name)
@@ -110,10 +258,15 @@ class Deployment:
             )
         if not addresses and not any(key in node.labels for node in members):
             raise ServiceError(f"No node is prepared for {self.name}. Run sutazai.platform.applications without tags.")
-        return [
-            {**node, "Spec": {**node["Spec"], "Labels": {**_labels(node), key: "true"}}} if node["ID"] in ids else node
-            for node in self.cluster.nodes
-        ]
+        labelled: list[Json] = []
+        for node, member in zip(self.cluster.nodes, members, strict=True):
+            labels = _labels(node)
+            if member.id in ids:
+                labels |= {key: "true"} | ({setup.label(self.name): fingerprint} if fingerprint else {})
+            if member.address in ipvs:
+                labels[endpoints.IPVS] = str(ipvs[member.address]).lower()
+            labelled.append({**node, "Spec": {**node["Spec"], "Labels": labels}})
+        return labelled
 
     def _label_nodes(self, wanted: Sequence[Json], places: dict[str, str], dropped: Callable[[str], bool]) -> None:
         self.result["pinned"] = {volume: self.cluster.hostnames[node] for volume, node in places.items()}
@@ -154,5 +307,6 @@ class Deployment:
         }
         if own := sorted(owner for owner in owners if owner.startswith(f"{self.name}_")):
             present = {service["Spec"]["Name"]: service for service in self.engine.get("/services")}
-            if self.cluster.remove_files({owner: present.get(owner) for owner in own}):
+            earlier = list(self.history.last.get("before", {}).values())
+            if self.cluster.remove_files({owner: present.get(owner) for owner in own}, earlier):
                 self.result["changed"] = True

@@ -89,13 +89,13 @@ class Cluster:
         self.files[kind].append({"ID": created["ID"], "Spec": spec})
         return str(created["ID"])
 
-    def remove_files(self, owners: Mapping[str, Json | None]) -> list[str]:
+    def remove_files(self, owners: Mapping[str, Json | None], kept: Sequence[Json | None] = ()) -> list[str]:
         """Deletes the secrets and configs that these services need neither now nor for a rollback, and returns their names."""
         removed = []
         for owner, service in owners.items():
             specs = [service.get("Spec"), service.get("PreviousSpec")] if service else []
             for kind, files in self.files.items():
-                for key in model.unused(files, owner, specs):
+                for key in model.unused(files, owner, [*specs, *kept]):
                     self.engine.request("DELETE", f"/{kind}/{key}")
                     removed += [file["Spec"]["Name"] for file in files if file["ID"] == key]
         return removed
@@ -190,6 +190,9 @@ class Service:
             content = json.dumps(self._login).encode()
             given["labels"][model.LOGIN] = model.digest(content, f"{scope or self.name}-login", cluster.salt)
         self.changed = False
+        self.restart = False
+        #: The task whose container best explains the last problem.
+        self.failed_task = ""
         self.progress = model.Progress("waiting", 0, 0)
         self.most_running = 0
         self._template: Json | None = None
@@ -260,7 +263,9 @@ class Service:
         }
         present = change.present
         spec = self._specification(present, ids)
-        if present is not None and set(present["Spec"]["Mode"]) != set(spec["Mode"]):
+        # Docker accepts a new endpoint mode in an update, but a network's DNS then loses the service's name.
+        new_endpoint = "EndpointSpec.Mode" in change.paths and model.APPLICATION in spec["Labels"]
+        if present is not None and (new_endpoint or set(present["Spec"]["Mode"]) != set(spec["Mode"])):
             self.changed = True
             self.cluster.remove_services([present], seconds)
             present = None
@@ -268,7 +273,7 @@ class Service:
             self.engine.request("POST", "/services/create", spec, headers=self._login)
         else:
             # An operator may have forced a restart. A different number would restart the tasks again.
-            spec["TaskTemplate"]["ForceUpdate"] = present["Spec"]["TaskTemplate"].get("ForceUpdate", 0)
+            spec["TaskTemplate"]["ForceUpdate"] = present["Spec"]["TaskTemplate"].get("ForceUpdate", 0) + self.restart
             self._update(present, spec)
         self.changed = True
         stored = find_service(self.engine, self.name)
@@ -348,5 +353,9 @@ class Service:
             what = f"The tasks of {self.name} did not stay up within {seconds} s"
         else:
             what = f"{short} after {seconds} s" + (f" ({now.message})" if now.message else "")
+        started = [task for task in mine if (task["Status"].get("ContainerStatus") or {}).get("ContainerID")]
+        failed = model.failed(started)
+        started.sort(key=lambda task: (task["ID"] in failed, task["Status"]["Timestamp"]))
+        self.failed_task = started[-1]["ID"] if started else ""
         reasons = model.complaints(mine, self.cluster.hostnames)
         return "\n".join([f"{what}.", *reasons, f"Run `docker service ps --no-trunc {self.name}` for details."])

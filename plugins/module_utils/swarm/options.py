@@ -63,6 +63,7 @@ MOUNT = {
     "source": {"type": "str", "default": ""},
     "target": {"type": "str", "required": True},
     "read_only": {"type": "bool", "default": False},
+    "no_copy": {"type": "bool", "default": False},
     "driver": {"type": "str", "default": ""},
     "driver_options": {"type": "dict", "default": {}},
     "labels": {"type": "dict", "default": {}},

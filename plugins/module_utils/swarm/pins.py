@@ -47,6 +47,18 @@ def hostname(node: Json) -> str:
     return str(node["Description"]["Hostname"])
 
 
+def require_moved(application: str, volumes: Sequence[Json], nodes: Sequence[Json]) -> None:
+    """A replicated volume that still has its pin would start without the data on that node."""
+    held = holders(application, nodes)
+    for volume in volumes:
+        if volume["storage"] == "replicated" and (found := held.get(volume["docker_name"])):
+            raise PinError(
+                f"No service was changed, because the data of the replicated volume {volume['docker_name']} is still on "
+                f"{hostname(found[0])}. Run `ansible-playbook sutazai.platform.applications -e move_volumes={application}`, "
+                "or list the volume in local_volumes."
+            )
+
+
 def _groups(users: Sequence[tuple[Json, Collection[str]]]) -> list[list[str]]:
     """The sets of volumes that must be on one node, because services connect them."""
     groups: list[set[str]] = []

@@ -111,7 +111,7 @@ def _mount(given: Mapping[str, Any]) -> dict[str, Any]:
     driver = None
     if given["driver"] or given["driver_options"]:
         driver = {"Name": given["driver"] or "local", "Options": strings(given["driver_options"])}
-    volume = {"Labels": strings(given["labels"]), "DriverConfig": driver}
+    volume = {"Labels": strings(given["labels"]), "DriverConfig": driver, "NoCopy": given["no_copy"]}
     return {
         "Type": given["type"],
         "Source": given["source"],
@@ -450,7 +450,10 @@ def _job_progress(service: Mapping[str, Any], tasks: Sequence[Mapping[str, Any]]
 
 
 def failed(tasks: Iterable[Mapping[str, Any]]) -> set[str]:
-    return {task["ID"] for task in tasks if (task.get("Status") or {}).get("State") in ("failed", "rejected")}
+    """An unhealthy container that exits with 0 when Swarm stops it has the state `complete`."""
+    return {
+        task["ID"] for task in tasks if (task.get("Status") or {}).get("State") in ("failed", "rejected", "complete")
+    }
 
 
 def hopeless(

@@ -13,6 +13,7 @@ applications_build_network: default
 applications_image_timeout_seconds: 1800
 applications_deploy_seconds: 600
 applications_parallel_services: 12
+applications_endpoint_mode: auto
 applications_wait_seconds: 120
 applications_check_consul: "{{ groups['consul_servers'] | default([]) | length > 0 }}"
 applications_consul_token: "{{ platform_consul_management_token | default('') }}"

@@ -66,6 +66,13 @@ argument_specs:
         description: Number of services that start or update at the same time. A service that is not ready after 30 s no longer counts.
         type: int
         default: 12
+      applications_endpoint_mode:
+        description: >-
+          Endpoint mode of the services without C(deploy.endpoint_mode). A new mode removes and recreates a service. With V(auto), a deployed
+          service keeps its mode, and a new service gets V(vip) if all nodes have IPVS.
+        type: str
+        choices: [auto, vip, dnsrr]
+        default: auto
       applications_wait_seconds: &wait_seconds
         description: Time for which the health check waits for the services, and then for their instances in Consul.
         type: int

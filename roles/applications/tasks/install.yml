@@ -24,6 +24,7 @@
     - name: Pin the version of each image
       sutazai.platform.application_images:
         images: "{{ __applications_files.images + (__applications_published if __uploaded else __applications_built).images | default([]) }}"
+        directory: "{{ applications_directory }}"
         logins: "{{ __applications_logins }}"
         timeout_seconds: "{{ applications_image_timeout_seconds }}"
       delegate_to: "{{ __applications_manager }}"
@@ -34,6 +35,7 @@
 - name: Pull the missing images
   sutazai.platform.application_images:
     images: "{{ __applications_pinned.images }}"
+    directory: "{{ applications_directory }}"
     logins: "{{ __applications_logins }}"
     timeout_seconds: "{{ applications_image_timeout_seconds }}"
   register: __applications_pulled

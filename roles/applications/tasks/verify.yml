@@ -7,6 +7,7 @@
       ansible.builtin.set_fact:
         __applications_plan: "{{ applications_plan }}"
       no_log: true
+      when: __applications_release is undefined
 
     - name: Query the services of each application
       sutazai.platform.application_services_info:
@@ -15,6 +16,7 @@
         wait_seconds: "{{ applications_wait_seconds }}"
       loop: "{{ __applications_plan | selectattr('state', 'eq', 'present') | map(attribute='name') | list }}"
       register: __applications_health
+      when: __applications_release is undefined # a release has waited for its services, and does not judge the others
 
     - name: Fail if a service of an application is unhealthy
       ansible.builtin.assert:
@@ -22,7 +24,7 @@
         quiet: true
         fail_msg: "{{ __problems | join('\n') }}"
       vars:
-        __problems: "{{ __applications_health.results | map(attribute='problems') | flatten }}"
+        __problems: "{{ __applications_health.results | map(attribute='problems', default=[]) | flatten }}"
 
     - name: Wait until each routed service passes its checks in Consul
       sutazai.platform.application_consul_info:

@@ -6,10 +6,23 @@ __applications_outside: "{{ applications_nodes | reject('in', ansible_play_hosts
 # If tags leave out the networks or the proxies, a new node must not get tasks.
 __applications_other_tags: [application_network, application_proxy, application_postgresql]
 __applications_partial_run: >-
-  {{ __applications_other_tags | intersect(ansible_skip_tags) | length > 0
+  {{ __applications_release is defined
+     or __applications_other_tags | intersect(ansible_skip_tags) | length > 0
      or (['all', 'applications', 'application_services'] | select('in', ansible_run_tags) | list == ['application_services']
          and __applications_other_tags | difference(ansible_run_tags) | length > 0) }}
 __applications_prepared: "{{ [] if __applications_partial_run | bool else ansible_play_hosts | map('extract', hostvars, 'platform_address') | list }}"
+__applications_deploy_options:
+  wait_seconds: "{{ applications_deploy_seconds }}"
+  parallel_services: "{{ applications_parallel_services }}"
+  nodes: "{{ __applications_prepared }}"
+  release: "{{ __applications_release is defined }}"
+  endpoint_mode: "{{ applications_endpoint_mode }}"
+  ipvs: >-
+    {{ dict(ansible_play_hosts | map('extract', hostvars, 'platform_address')
+            | zip(ansible_play_hosts | map('extract', hostvars, ['__applications_files', 'ipvs']))) }}
+__applications_failures: >-
+  {{ hostvars[__applications_manager]['__applications_deployed'].results | default([]) | selectattr('failed_tasks', 'defined')
+     | selectattr('msg', 'defined') | list }}
 __applications_all_mounts: "{{ ansible_play_hosts | map('extract', hostvars, ['__applications_files', 'mounts']) | list }}"
 __applications_all_images: "{{ ansible_play_hosts | map('extract', hostvars, ['__applications_pulled', 'images']) | flatten }}"
 __applications_new_mounts: "{{ __applications_files.mounts.values() | map('dict2items') | flatten | map(attribute='value') | flatten }}"

@@ -92,3 +92,31 @@ def test_the_platform_labels_of_an_image_are_returned(host):
     labels = {"sutazai.service": "ai-agent", "maintainer": "x"}
     host.engine.responses["/images/python:3/json"] = {"Id": "sha256:a", "Config": {"Labels": labels}}
     assert host.provide(WANTED)["platform_labels"] == ["sutazai.service"]
+
+
+@pytest.mark.parametrize(("policy", "expected"), [("", "sha256:old"), ("never", "sha256:old"), ("always", DIGEST)])
+def test_the_pull_policy_decides_whether_a_moved_tag_is_pulled(host, tmp_path, policy, expected):
+    host.given["directory"] = tmp_path
+    host.engine.responses.update({"registry": True, "/images/python:3/json": {"Id": "sha256:old"}})
+    assert host.provide({**WANTED, "pull_policy": policy})["reference"] == expected
+    assert [path.name for path in tmp_path.glob(".images/shop/*")] == ["sha256:a"] * (policy == "always")
+
+
+def test_the_policy_never_does_not_pull_a_missing_image(host):
+    host.engine.responses["registry"] = True
+    with pytest.raises(application_images.ContentError, match="pull_policy is never"):
+        host.provide({**WANTED, "pull_policy": "never"})
+
+
+def test_a_pulled_image_is_deleted_only_if_nothing_needs_it(tmp_path):
+    found = {"old": {}, "rollback": {"RepoDigests": [DIGEST]}, "tagged": {"RepoTags": ["own:1"]}, "stopped": {}}
+    responses = {"/containers/json?all=1": [{"State": "exited", "ImageID": "sha256:stopped"}], "/images/json": []}
+    (tmp_path / ".images/shop").mkdir(parents=True)
+    for name, names in found.items():
+        (tmp_path / f".images/shop/sha256:{name}").write_text("python:3")
+        responses[f"/images/sha256:{name}/json"] = {"Id": f"sha256:{name}", **names}
+    options = {"socket": "unused", "names": ["shop"], "keep": [DIGEST], "directory": tmp_path, "registry": "r"}
+    cleanup = application_cleanup.Cleanup(SimpleNamespace(params=options, check_mode=False))
+    cleanup.engine = FakeEngine(responses)
+    cleanup.run()
+    assert cleanup.engine.requests == [("DELETE", "/images/sha256:old")]

@@ -41,7 +41,7 @@ class Swarm:
 
     def __init__(self) -> None:
         self.now, self.reads, self.writes = 1000.0, [], []
-        self.services, self.tasks, self.secrets = {}, [], {}
+        self.services, self.tasks, self.secrets, self.configs = {}, [], {}, {}
         self.nodes = [
             {
                 "ID": name,
@@ -74,7 +74,8 @@ class Swarm:
         if path.startswith("/networks/"):
             return {"Id": f"id-{path.rpartition('/')[2]}"}
         names = json.loads(parse_qs(query)["filters"][0])["name"] if query else self.services
-        lists = {"/nodes": self.nodes, "/tasks": self.tasks, "/secrets": list(self.secrets.values()), "/configs": []}
+        lists = {"/nodes": self.nodes, "/tasks": self.tasks, "/secrets": list(self.secrets.values())}
+        lists["/configs"] = list(self.configs.values())
         return copy.deepcopy(
             {**lists, "/swarm": {"ID": "s"}, "/services": [self.services[name] for name in names]}[path]
         )
@@ -87,8 +88,8 @@ class Swarm:
             self.tasks = [task for task in self.tasks if task["ServiceID"] != key]
         elif kind == "nodes":
             next(node for node in self.nodes if node["ID"] == key)["Spec"] = body
-        elif kind == "secrets":
-            self.secrets[body["Name"]] = {"ID": body["Name"], "Spec": body}
+        elif kind in ("secrets", "configs"):
+            getattr(self, kind)[body["Name"]] = {"ID": body["Name"], "Spec": body}
         else:
             self.store(without_empty(body))
         return {"ID": body and body.get("Name")}
@@ -98,7 +99,8 @@ class Swarm:
         old, broken = self.services.get(name), spec["TaskTemplate"]["ContainerSpec"]["Image"] == "broken"
         version = {"Index": len(self.writes)}
         self.services[name] = {"ID": name, "Spec": spec, "Version": version, "JobStatus": {"JobIteration": version}}
-        if job and not job.get("TotalCompletions"):
+        self.services[name]["CreatedAt"] = old["CreatedAt"] if old else self.timestamp()
+        if (job and not job.get("TotalCompletions")) or spec["Mode"] == {"Replicated": {}}:
             return
         if broken and old and not job:
             self.services[name].update(Spec=old["Spec"], UpdateStatus={"State": "rollback_completed"})
@@ -112,6 +114,7 @@ class Swarm:
                 "ID": f"task-{len(self.writes)}",
                 "ServiceID": name,
                 "NodeID": "a",
+                "CreatedAt": self.timestamp(),
                 "Spec": spec["TaskTemplate"],
                 "JobIteration": version,
                 "DesiredState": "shutdown" if broken else "complete" if job else "running",
