@@ -91,8 +91,14 @@
   vars: {<<: *everything, __offsite_before_site: true}
 - name: List the data that was not restored
   ansible.builtin.import_playbook: parts/offsite/report.yml
-  vars: {__heading: "The data is restored. If a later step fails, fix the cause and run site."}
+  vars: {__heading: "The data is restored, except for applications' Redis and volumes, which follow. If a later step fails, fix the cause and run site."}
 
+# site.yml restores the applications on these hosts, before it starts their services.
+- name: Find the hosts of the applications' restore
+  ansible.builtin.import_playbook: parts/backup/application_hosts.yml
+  vars:
+    __applications_group: applications_to_fetch
+    __applications_wanted: "{{ 'applications' not in (restore_skip | default('')).split(',') }}"
 - name: Install the rest of the platform and start the applications
   ansible.builtin.import_playbook: site.yml
 - name: Repeat the list at the end of the output

@@ -1,7 +1,7 @@
 ---
 # Restores each store's newest backup from the bucket into a temporary server, reads all other backups, and reports RPO and RTO.
 # The live data is not touched. See docs/operate/backups.md#set-up-a-bucket.
-#   -e drill_component=redis      consul, rabbitmq, redis, postgresql, chroma, neo4j, controller or all (the default)
+#   -e drill_component=redis      consul, rabbitmq, redis, postgresql, chroma, neo4j, applications, controller or all (the default)
 #   -e drill_report_file=FILE     also write the results to this file on the controller, as JSON
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
@@ -11,7 +11,7 @@
   become: true
   gather_facts: false
   vars:
-    __stores: [consul, rabbitmq, redis, postgresql, chroma, neo4j]
+    __stores: [consul, rabbitmq, redis, postgresql, chroma, neo4j, applications]
     __component: "{{ drill_component | default('all') }}"
     __results: >-
       {%- set rows = [] -%}

@@ -2,6 +2,7 @@
 # Replaces the data of running stores with the newest backups in the bucket. rebuild.yml uses this playbook. See docs/operate/backups.md#set-up-a-bucket.
 #   -e restore_replace_data=true          required
 #   -e restore_component=chroma           required: rabbitmq, redis, postgresql, chroma, neo4j or all. Only rebuild.yml restores Consul
+#   -e restore_component=applications     all applications, or one with -e application=shop. `all` leaves them out. See also restore.yml
 #   -e restore_from=20261124T220000Z      ignore newer backups
 #   -e restore_skip=neo4j,redis/node-1    stores not to restore, and repositories not to read
 #   -e restore_accept_data_loss=true      restore PostgreSQL although its WAL in the bucket has a gap, or is older than the members' data
@@ -32,6 +33,14 @@
 - name: Restore the other stores
   ansible.builtin.import_playbook: parts/offsite/restore_stores.yml
 
+- name: Find the hosts of the applications' restore
+  ansible.builtin.import_playbook: parts/backup/application_hosts.yml
+  vars:
+    __applications_group: applications_to_fetch
+    __applications_wanted: "{{ restore_component == 'applications' }}"
+- name: Restore the applications
+  ansible.builtin.import_playbook: parts/offsite/applications.yml
+
 # The newest local backups may be those of the empty stores, and must not be uploaded.
 - name: Back up the restored stores other than PostgreSQL
   ansible.builtin.import_playbook: parts/backup.yml
@@ -51,4 +60,4 @@
   vars:
     offsite_take_over: >-
       {{ (['consul', 'rabbitmq', 'redis', 'postgresql', 'chroma', 'neo4j'] if restore_component == 'all' else [restore_component])
-         | reject('in', (restore_skip | default('')).split(',')) | join(',') }}
+         | reject('in', (restore_skip | default('')).split(',') + ['applications']) | join(',') }}

@@ -9,9 +9,12 @@ from pathlib import Path
 from typing import Any
 
 from . import controller, metrics
+from .applications.bucket import Applications
 from .drill import drill
 from .restic import Problem, Settings
-from .stores import PostgreSQL, Store, stores
+from .stores import Neo4j, PostgreSQL, Store
+
+KINDS = {"postgresql": PostgreSQL, "neo4j": Neo4j, "applications": Applications}
 
 
 def parser() -> argparse.ArgumentParser:
@@ -22,6 +25,7 @@ def parser() -> argparse.ArgumentParser:
     made.add_argument("--until", default="", help="fetch: ignore backups after this time, such as 20261124T220000Z")
     made.add_argument("--skip", default="", help="fetch: repositories to ignore, such as redis/node-1")
     made.add_argument("--stage", action="store_true", help="fetch: keep the pgBackRest repository until `activate`")
+    made.add_argument("--application", default="", help="fetch of the store applications: only this application")
     made.add_argument("--target", type=Path, help="fetch of the controller's files: the directory to create")
     made.add_argument("command", choices=("claim", "upload", "drill", "find", "fetch", "activate", "fetch-state"))
     made.add_argument("stores", nargs="*", help="by default, all stores of this host")
@@ -59,9 +63,12 @@ def main() -> int:
     arguments = parser().parse_args()
     text = sys.stdin.read() if arguments.settings == "-" else Path(arguments.settings).read_text(encoding="utf-8")
     settings = {**json.loads(text), "take_over": arguments.take_over.split(","), "stage": arguments.stage}
-    known = {store.name: store for store in stores(settings)}
+    settings["application"] = arguments.application
+    known = {name: KINDS.get(name, Store)(settings, name) for name in settings["stores"]}
     results = {}
     for name in arguments.stores or known:
+        if name in known and known[name].is_unused and arguments.command in ("upload", "drill"):
+            continue
         try:
             if name in known:
                 results[name] = on_store(known[name], arguments)
@@ -75,7 +82,7 @@ def main() -> int:
             backup = f", backup {results[name]['backup']}" if "backup" in results[name] else ""
             sys.stderr.write(f"{name}{backup}: {results[name]['problem']}\n")
         if known:
-            metrics.publish(settings)
+            metrics.publish(settings, [store for store in known.values() if not store.is_unused])
     sys.stdout.write(json.dumps(results) + "\n")
     return int(any("problem" in result for result in results.values()))
 

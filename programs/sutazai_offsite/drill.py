@@ -35,7 +35,7 @@ def drill(store: Store) -> dict[str, Any]:
             result |= {"backup": snapshot.backup, "snapshot": snapshot.id[:8]}
             if repository.size(snapshot) > spare_bytes(scratch):
                 raise no_space(scratch)
-            repository.restore(snapshot, scratch / "backup")
+            store.download_for_drill(repository, snapshot, scratch / "backup")
             result["checked"] = load(store, snapshot, scratch)
             result |= {
                 "rpo_seconds": max(0, round(began - snapshot.data_time)),

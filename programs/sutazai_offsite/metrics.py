@@ -4,17 +4,18 @@ from __future__ import annotations
 
 import fcntl
 import json
+from collections.abc import Iterable
 from pathlib import Path
 
 from .restic import Settings, write
-from .stores import stores
+from .stores import Store
 
 
-def publish(settings: Settings) -> None:
+def publish(settings: Settings, stores: Iterable[Store]) -> None:
     with Path(settings["state_directory"], "metrics.lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         lines = []
-        for store in stores(settings):
+        for store in stores:
             upload, drill = store.recorded("upload"), store.recorded("drill")
             values = {
                 # Absent while a rebuild only downloads, so that no alert fires.

@@ -51,20 +51,23 @@ class Repository:
         self.url = f"{settings['bucket'].rstrip('/')}/{path}"
         self.settings, self.cache = settings, cache
 
-    def call(
-        self, *arguments: str, cwd: Path | None = None, seconds: float | None = None
-    ) -> subprocess.CompletedProcess[str]:
-        environment = {
-            **{name: value for name, value in os.environ.items() if not name.startswith(("RESTIC_", "AWS_"))},
+    def environment(self) -> dict[str, str]:
+        # Without both keys, restic would search for other credentials, such as those of a cloud's metadata service.
+        if not (self.settings["access_key_id"] and self.settings["secret_key"]):
+            raise Problem("The bucket's access key is missing. Set offsite_access_key_id and offsite_secret_key.")
+        return {
             "RESTIC_REPOSITORY": f"s3:{self.url}",
             "RESTIC_PASSWORD": self.settings["password"],
             "AWS_ACCESS_KEY_ID": self.settings["access_key_id"],
             "AWS_SECRET_ACCESS_KEY": self.settings["secret_key"],
             "AWS_DEFAULT_REGION": self.settings["region"],
         }
-        # Without both keys, restic would search for other credentials, such as those of a cloud's metadata service.
-        if not (self.settings["access_key_id"] and self.settings["secret_key"]):
-            raise Problem("The bucket's access key is missing. Set offsite_access_key_id and offsite_secret_key.")
+
+    def call(
+        self, *arguments: str, cwd: Path | None = None, seconds: float | None = None
+    ) -> subprocess.CompletedProcess[str]:
+        inherited = {name: value for name, value in os.environ.items() if not name.startswith(("RESTIC_", "AWS_"))}
+        environment = inherited | self.environment()
         with tempfile.NamedTemporaryFile("w", suffix=".crt") as ca_file:
             ca_file.write(self.settings["ca_certificate"])
             ca_file.flush()

@@ -21,6 +21,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+from .applications.databases import Database, description
 from .restic import Problem, Settings, last_lines
 
 LOG = Path("server.log")
@@ -251,6 +252,26 @@ def postgresql(request: Settings) -> str:
     )
 
 
+def applications(_request: Settings) -> str:
+    """The download has verified the volumes' files."""
+    here = Path.cwd()
+    if dumps := sorted(here.glob("backup/*/postgresql/*")):
+        programs = max(Path("/usr/lib/postgresql").glob("*/bin/initdb"), default=Path("initdb")).parent
+        run(programs / "initdb", "--no-sync", "--auth=trust", "--username=postgres", "data")
+        options = ["-k", here, "--listen_addresses=", "--fsync=off", "--dynamic_shared_memory_type=mmap"]
+        serve(lambda: run(programs / "pg_isready", "-h", here), programs / "postgres", "-D", "data", *options)
+        for owner in {description(dump)["owner"] for dump in dumps}:
+            run(programs / "createuser", "-h", here, "-U", "postgres", "--", owner)
+    server = {"postgresql": {"socket_directory": str(here), "port": 5432, "superuser": "postgres", "user": ""}}
+    for dump in dumps:
+        database = Database(server, "drill", {"database": dump.name, "owner": description(dump)["owner"]})
+        database.load(dump, "--no-acl")  # the cluster's other roles are missing
+        database.drop_staged()
+    snapshots = [run("redis-check-rdb", path) for path in here.glob("backup/*/redis/dump.rdb")]
+    volumes = list(here.glob("backup/*/volumes/*"))
+    return f"loaded {len(dumps)} databases, and read {len(snapshots)} Redis snapshots and {len(volumes)} volumes"
+
+
 def rabbitmq_plugins() -> list[str]:
     """The live node's plugins that add exchange types or parameters."""
     path = Path("/etc/rabbitmq/enabled_plugins")
@@ -260,7 +281,8 @@ def rabbitmq_plugins() -> list[str]:
 
 def main() -> None:
     request = {**json.load(sys.stdin), "plugins": rabbitmq_plugins()}
-    check = {each.__name__: each for each in (consul, redis, rabbitmq, chroma, neo4j, postgresql)}[request["store"]]
+    checks: list[Callable[[Settings], str]] = [consul, redis, rabbitmq, chroma, neo4j, postgresql, applications]
+    check = {each.__name__: each for each in checks}[request["store"]]
     try:
         run("ip", "link", "set", "lo", "up")
         os.chdir(request["scratch"])

@@ -49,6 +49,9 @@ def hand_over(path: Path, uid: int, gid: int) -> None:
 class Store:
     """A store whose backups are files with a description, as the role backups writes them."""
 
+    #: Whether the platform has nothing to save in this store.
+    is_unused = False
+
     def __init__(self, settings: Settings, name: str) -> None:
         self.settings, self.name, self.options = settings, name, settings["stores"][name]
         self.directory = Path(self.options["directory"])
@@ -102,14 +105,17 @@ class Store:
             is_recent = 0 <= time.time() - last.get("time", 0) < CHECK_EVERY_SECONDS
             return bool(is_recent and last.get("summary") == self.summary(self.newest()))
 
+    def require_ownership(self, repository: Repository) -> None:
+        if not owns(self.marker, repository.identity()):
+            raise Problem(
+                f"Nothing was uploaded, because {repository.url} is missing or has the backups of an earlier host. "
+                "Run the playbook offsite."
+            )
+
     def upload(self) -> dict[str, Any]:
         repository = self.repository(cached=True)
         with self.lock("upload"):
-            if not owns(self.marker, repository.identity()):
-                raise Problem(
-                    f"Nothing was uploaded, because {repository.url} is missing or has the backups of an earlier host. "
-                    "Run the playbook offsite."
-                )
+            self.require_ownership(repository)
             snapshots, newest = repository.snapshots(), self.newest()
             result = {"changed": False, "backup": "", "data_time": 0}
             if snapshots:
@@ -138,6 +144,9 @@ class Store:
             if (not until or snapshot.data_time <= seconds_of(until)) and self.usable(repository, snapshot):
                 return snapshot
         return None
+
+    def download_for_drill(self, repository: Repository, snapshot: Snapshot, target: Path) -> None:
+        repository.restore(snapshot, target)
 
     def sources(self) -> list[str]:
         return [self.settings["host"]]
@@ -245,7 +254,3 @@ class Neo4j(Store):
         repositories = [self.repository(host) for host in self.options["hosts"] if f"{self.name}/{host}" not in skipped]
         found = [(each, snapshot) for each in repositories if (snapshot := self.select(each, until))]
         return max(found, key=lambda pair: pair[1].data_time, default=None)
-
-
-def stores(settings: Settings) -> list[Store]:
-    return [{"postgresql": PostgreSQL, "neo4j": Neo4j}.get(name, Store)(settings, name) for name in settings["stores"]]

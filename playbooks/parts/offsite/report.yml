@@ -8,9 +8,12 @@
     __components: "{{ (lookup('ansible.builtin.file', playbook_dir ~ '/../../../meta/components.yml') | from_yaml).components }}"
     __lines: >-
       {%- set lines = ['RabbitMQ: Messages are in no backup'] if groups['rabbitmq'] | default([]) else [] -%}
-      {%- for store in ['consul', 'rabbitmq', 'redis', 'postgresql', 'chroma', 'neo4j'] if store in (restore_skip | default('')).split(',') -%}
+      {%- for store in ['consul', 'rabbitmq', 'redis', 'postgresql', 'chroma', 'neo4j', 'applications'] if store in (restore_skip | default('')).split(',') -%}
       {%- set _ = lines.append(store ~ ': Skipped by restore_skip') -%}
       {%- endfor -%}
+      {%- if applications | default([]) and not groups['backup'] | default([]) -%}
+      {%- set _ = lines.append('Applications: The group backup has no hosts') -%}
+      {%- endif -%}
       {%- if 'offsite_fetched_redis' not in groups and hostvars.values() | selectattr('__fetch_times.redis', 'defined') | list -%}
       {%- set _ = lines.append('Redis: The backups have no keys') -%}
       {%- endif -%}

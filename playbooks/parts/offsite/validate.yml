@@ -6,8 +6,8 @@
   run_once: true
   any_errors_fatal: true
   vars:
-    __stores: [rabbitmq, redis, postgresql, chroma, neo4j]
-    __group: "{{ 'backup' if restore_component | default('') == 'postgresql' else restore_component | default('') }}"
+    __stores: [rabbitmq, redis, postgresql, chroma, neo4j, applications]
+    __group: "{{ 'backup' if restore_component | default('') in ['postgresql', 'applications'] else restore_component | default('') }}"
     __checks:
       - holds: "{{ platform_backup_bucket | default('') | length > 0 }}"
         otherwise: platform_backup_bucket is not set. Use the inventory that the playbook restore_inventory has downloaded.
@@ -32,6 +32,12 @@
         otherwise: restore_target_time applies only to PostgreSQL. Select the backup with restore_from.
       - holds: "{{ ansible_limit is not defined or restore_component | default('') in ['chroma', 'neo4j'] }}"
         otherwise: --limit works only for Chroma and Neo4j, because the other stores are restored on all of their hosts. Remove the option.
+      - holds: "{{ restore_component | default('') != 'applications' or applications | default([], true) | length > 0 }}"
+        otherwise: The variable applications is empty. Correct restore_component.
+      - holds: "{{ restore_component | default('') == 'applications' or (application is undefined and restore_without is undefined) }}"
+        otherwise: application and restore_without do not limit the restore of a whole store. Set restore_component to applications.
+      - holds: "{{ application is undefined or application in applications | default([], true) | map(attribute='name') }}"
+        otherwise: application is '{{ application | default('') }}'. Set it to the name of an application.
       - holds: "{{ not ansible_check_mode }}"
         otherwise: Check mode cannot download backups. To test the backups without a change, run the playbook restore_drill.
   tasks:

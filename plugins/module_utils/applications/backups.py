@@ -7,6 +7,7 @@ from typing import Any
 
 Application = Mapping[str, Any]
 DEFAULTS = {"interval_hours": 24, "keep_days": 7}
+MAXIMA = {"interval_hours": 24, "keep_days": 3650}
 
 
 def _all_parts(application: Application) -> dict[str, dict[str, str]]:
@@ -36,8 +37,8 @@ def problems(application: Application) -> list[str]:
                 found.append(f"backup.exclude is {value!r}. Set it to a list with some of [{', '.join(known)}].")
         elif key not in DEFAULTS:
             found.append(f"backup.{key} is unknown. Use one of {', '.join(DEFAULTS)}, exclude.")
-        elif isinstance(value, bool) or not isinstance(value, int) or value < 1:
-            found.append(f"backup.{key} is {value!r}. Set it to a whole number of at least 1.")
+        elif isinstance(value, bool) or not isinstance(value, int) or not 1 <= value <= MAXIMA[key]:
+            found.append(f"backup.{key} is {value!r}. Set it to a whole number from 1 to {MAXIMA[key]}.")
     return found
 
 

@@ -22,8 +22,9 @@ offsite_state_directory: "{{ platform_state_directory | default('') }}"
 offsite_controller_paths: []
 offsite_controller_command: upload
 offsite_controller_target: "{{ offsite_state_directory }}"
-offsite_stores: [consul, rabbitmq, redis, postgresql, chroma, neo4j]
+offsite_stores: [consul, rabbitmq, redis, postgresql, chroma, neo4j, applications]
 offsite_fetch_until: ""
 offsite_fetch_skip: ""
+offsite_fetch_application: ""
 offsite_fetch_stage: false
 offsite_consul_token: "{{ platform_consul_management_token | default('') }}"

@@ -154,7 +154,7 @@ argument_specs:
         description: The stores to test or download. A host ignores the stores that it does not run.
         type: list
         elements: str
-        default: [consul, rabbitmq, redis, postgresql, chroma, neo4j]
+        default: [consul, rabbitmq, redis, postgresql, chroma, neo4j, applications]
   drill:
     short_description: Run a restore drill now
     description:
@@ -169,6 +169,10 @@ argument_specs:
         pgBackRest repository is moved into a subdirectory.
     options:
       offsite_stores: *offsite_stores
+      offsite_fetch_application:
+        description: For the store C(applications), the only application to download. By default, all are downloaded.
+        type: str
+        default: ""
       offsite_fetch_until: &offsite_fetch_until
         description: A time such as C(20261124T220000Z). Newer backups are ignored.
         type: str

@@ -11,7 +11,7 @@
 
 - name: Create or claim this host's repositories
   ansible.builtin.command:
-    argv: ["{{ __offsite_program }}", "--take-over={{ ([offsite_take_over] + __offsite_inherited) | join(',') }}", claim]
+    argv: ["{{ __offsite_program }}", "--take-over={{ ([offsite_take_over] + __offsite_inherited + __offsite_restored | default([])) | join(',') }}", claim]
   register: __offsite_claim
   changed_when: __offsite_claim.stdout is search('"(created|taken_over)"')
   when: not ansible_check_mode

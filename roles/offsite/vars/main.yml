@@ -15,6 +15,7 @@ __offsite_members:
   postgresql: "{{ offsite_postgresql_repository_hosts }}"
   chroma: "{{ groups['chroma'] | default([]) }}"
   neo4j: "{{ groups['neo4j'] | default([]) }}"
+  applications: "{{ groups['backup'] | default([]) if applications | default([], true) else [] }}"
 # Where the stores' roles keep their backups and programs. tests/unit/roles/test_offsite_role.py compares the paths.
 __offsite_known:
   consul: {directory: /var/lib/consul-snapshots, suffix: snap, program: /usr/local/bin/consul}
@@ -28,6 +29,7 @@ __offsite_known:
     hosts: "{{ offsite_postgresql_repository_hosts }}"
   chroma: {directory: /var/backups/chroma, suffix: gz, program: /usr/local/bin/chroma, library: /usr/local/lib/sutazai/chroma-backup}
   neo4j: {directory: /var/backups/neo4j, suffix: tar, library: /usr/local/lib/sutazai/neo4j, hosts: "{{ __offsite_members.neo4j }}"}
+  applications: {directory: /etc/sutazai/application-backups, hosts: "{{ __offsite_members.applications }}"}
 __offsite_here: "{{ __offsite_members | dict2items | selectattr('value', 'contains', inventory_hostname) | map(attribute='key') | list }}"
 __offsite_selected: "{{ __offsite_here | select('in', offsite_stores) | list }}"
 # The drill needs PostgreSQL's server on a repository host that is not a member.
@@ -37,7 +39,7 @@ __offsite_server_packages: >-
 
 # A new member of these clusters gets the data from the other members, so its backups are as good as its predecessor's.
 __offsite_new_replicas: >-
-  {{ __offsite_here | select('in', ['consul', 'rabbitmq', 'redis', 'postgresql'] + (['neo4j'] if __offsite_members.neo4j | length == 2 else []))
+  {{ __offsite_here | select('in', ['consul', 'rabbitmq', 'redis', 'postgresql', 'applications'] + (['neo4j'] if __offsite_members.neo4j | length == 2 else []))
      | reject('in', __offsite_files.found_paths | default([]) | map('basename') | map('split', '.') | map('first') | list) | list }}
 __offsite_inherited: >-
   {{ __offsite_peers.results | default([]) | map(attribute='found_paths', default=[]) | flatten | map('basename') | map('split', '.') | map('first') | list }}
@@ -75,12 +77,15 @@ __offsite_controller_settings:
 
 __offsite_program_files: >-
   {%- set files = [] -%}
-  {%- for path in query('ansible.builtin.fileglob', role_path ~ '/../../programs/sutazai_offsite/*.py') | sort -%}
-  {%- set _ = files.append({'path': __offsite_library ~ '/sutazai_offsite/' ~ path | basename, 'content': lookup('ansible.builtin.file', path)}) -%}
+  {%- for package in ['/sutazai_offsite/', '/sutazai_offsite/applications/'] -%}
+  {%- for path in query('ansible.builtin.fileglob', role_path ~ '/../../programs' ~ package ~ '*.py') | sort -%}
+  {%- set _ = files.append({'path': __offsite_library ~ package ~ path | basename, 'content': lookup('ansible.builtin.file', path)}) -%}
+  {%- endfor -%}
   {%- endfor -%}
   {{ files }}
 __offsite_directories:
   - {path: "{{ __offsite_library }}/sutazai_offsite", state: directory, mode: "0755"}
+  - {path: "{{ __offsite_library }}/sutazai_offsite/applications", state: directory, mode: "0755"}
   - {path: "{{ __offsite_settings_file | dirname }}", state: directory, mode: "0755"}
   - {path: "{{ __offsite_state }}", state: directory, mode: "0700"}
   - {path: "{{ __offsite_metrics }}", state: directory, mode: "0755"}
