@@ -12,7 +12,7 @@
 #   -e restore_accept_data_loss=true                      restore although the WAL archive has a gap or ends too early
 # The component applications restores one application. With --check, it lists the backups:
 #   -e application=shop                       required
-#   -e restore_without=redis,volumes/cache    parts to leave unchanged
+#   -e restore_without=redis,volumes/cache    parts to leave unchanged. `intact` restores only the local volumes of lost nodes
 #   -e restore_host=agent-2                   the new host of local volumes whose node is down or lost
 #   -e restore_accept_data_loss=true          restore although the current data cannot be saved
 - name: Validate the restore options and the controller's keys

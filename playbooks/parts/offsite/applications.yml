@@ -37,6 +37,7 @@
         application_backups_restore_from: "{{ __backup.value }}"
         # After a rebuild, the cluster's WAL has restored newer data than the dumps have.
         application_backups_restore_without: "{{ restore_without | default('postgresql' if 'offsite_fetched_postgresql' in groups else '') }}"
+        __application_backups_may_skip: "{{ application is undefined }}"
         application_backups_restore_host: "{{ restore_host | default('') }}"
         application_backups_restore_replace_data: true
         application_backups_restore_accept_data_loss: "{{ application is defined and restore_accept_data_loss | default(false) | bool }}"

@@ -13,6 +13,8 @@ from .saving import Application
 from .volumes import LocalVolume
 
 Result = dict[str, Any]
+#: In restore_without: everything except the local volumes that have lost their node.
+INTACT = "intact"
 
 
 def listing(found: dict[str, list[catalog.Backup]], application: str) -> list[str]:
@@ -60,6 +62,10 @@ class Restore(Application):
             deployed = swarm.Deployed(self.name)
             self.require_stoppable(deployed)
             parts = {name: self.place(name, backup.parts[name], deployed) for name in names}
+            if INTACT in self.request["without"]:
+                parts = {name: entry for name, entry in parts.items() if "new_node" in entry}
+            if not parts and not self.request["may_skip"]:
+                raise Problem("restore_without leaves nothing to restore. Remove some of its entries.")
         except Problem as problem:
             return {"lines": lines, "problems": [str(problem)]}
         lines.append(f"Selected: {backup.time}")
@@ -78,7 +84,7 @@ class Restore(Application):
         without = self.request["without"]
         if not (backup := catalog.newest(found, self.name, self.request["from"], without)):
             raise Problem(f"No complete backup of {self.name} matches. Set restore_from to a listed time.")
-        known = {"postgresql", "redis", "volumes", *self.parts, *backup.parts, *backup.missing}
+        known = {INTACT, "postgresql", "redis", "volumes", *self.parts, *backup.parts, *backup.missing}
         if unknown := set(without) - known:
             raise Problem(f"restore_without names {min(unknown)}. Use some of {', '.join(sorted(known))}.")
         names = [name for name in (*backup.parts, *backup.missing) if not catalog.is_named(name, without)]

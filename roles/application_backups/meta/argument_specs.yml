@@ -78,7 +78,7 @@ argument_specs:
         type: str
         default: ""
       application_backups_restore_without:
-        description: Parts to leave unchanged, separated by commas, such as C(postgresql,volumes/cache).
+        description: Parts to leave unchanged, separated by commas, such as C(postgresql,volumes/cache). V(intact) restores only lost local volumes.
         type: str
         default: ""
       application_backups_restore_host:

@@ -24,7 +24,7 @@
     quiet: true
 
 - name: Restore the application
-  when: not ansible_check_mode
+  when: not ansible_check_mode and __application_backups_results.plan.values() | map(attribute='parts', default={}) | select | list | length > 0
   block:
     - name: Replace the application's data
       ansible.builtin.include_tasks: step.yml

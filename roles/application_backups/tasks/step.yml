@@ -11,6 +11,7 @@
       without: "{{ application_backups_restore_without.split(',') | select | list }}"
       host: "{{ application_backups_restore_host }}"
       accept_data_loss: "{{ application_backups_restore_accept_data_loss | bool }}"
+      may_skip: "{{ __application_backups_may_skip | default(false) }}"
       run: "{{ __application_backups_run }}"
       time: "{{ __application_backups_time }}"
       results: "{{ __application_backups_results }}"

@@ -1,0 +1,95 @@
+"""Which data an application's backup has, which backup a restore selects, and which backups expire."""
+
+from __future__ import annotations
+
+import importlib
+import json
+import sys
+from unittest.mock import Mock
+
+import pytest
+from ansible_collections.sutazai.platform.plugins.module_utils.applications import backups
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm import pins, prepared
+
+from tests.unit.roles.rendering import ROLES, Role
+
+
+@pytest.fixture
+def restoring(monkeypatch):
+    monkeypatch.syspath_prepend(ROLES.parent / "programs")
+    monkeypatch.setattr(sys, "dont_write_bytecode", True)
+    return importlib.import_module("sutazai_offsite.applications.restoring")
+
+
+def shop(backup):
+    volumes = [{"name": kind, "storage": kind, "docker_name": "", "path": ""} for kind in ("local", "external")]
+    stores = {"redis": {}, "postgresql": {"user": "a", "databases": {"x": "a", "y": "b"}}}
+    return {"state": "present", "settings": {"backup": backup}, "stores": stores, "volumes": volumes}
+
+
+def test_a_backup_has_all_data_that_is_not_excluded():
+    assert list(backups.parts(shop(None))) == ["postgresql/a", "postgresql/b", "redis", "volumes/local"]
+    assert list(backups.parts(shop({"exclude": ["postgresql", "volumes/local"]}))) == ["redis"]
+    assert backups.parts(shop(False)) == {}
+
+
+@pytest.mark.parametrize("setting", [{"keep_days": 0}, {"interval_hours": 25}, {"exclude": ["local"]}, {"keep": 1}])
+def test_an_invalid_setting_is_named(setting):
+    (problem,) = backups.problems(shop(setting))
+    assert problem.startswith(f"backup.{next(iter(setting))} is ")
+
+
+def saved(day, node="holder", reason="scheduled", hour=0):
+    """A snapshot and its receipt."""
+    time = f"197001{day:02}T{hour:02}0000Z"
+    tags = ["application=shop", f"time={time}", f"reason={reason}", f"attempt={node}", f"node={node}"]
+    receipt = ["saved=redis volumes/a", "uncreated=", "expected=redis volumes/a@holder"]
+    return [{"id": time, "hostname": node, "tags": each} for each in (tags, tags + receipt)]
+
+
+def test_the_default_backup_is_complete_confirmed_and_not_replaced_data(restoring):
+    catalog = restoring.catalog
+    snapshots = [*saved(1), *saved(2, "former"), saved(3)[0], saved(4)[1], *saved(5, reason=catalog.REPLACED)]
+    found = catalog.backups(json.dumps(snapshots))
+    assert catalog.newest(found, "shop") is found[0]
+    assert catalog.newest(found, "shop", without=["volumes"]) is found[1]
+    assert catalog.newest(found, "shop", found[4].time) is found[4]
+    assert catalog.newest(found, "blog") is None
+
+
+def test_failed_backups_and_a_wrong_clock_make_no_good_backup_expire(restoring):
+    catalog = restoring.catalog
+    failed = [each for day in (10, 11) for hour in (1, 2) for each in saved(day, "former", hour=hour)]
+    found = catalog.backups(json.dumps([*saved(1), *saved(2), *saved(3), *failed, *saved(30), *saved(31)]))
+    old = catalog.expired(found, "shop", 1, 20 * catalog.DAY)
+    assert [each.time[6:11] for each in old] == ["01T00", "10T01", "10T02", "11T01"]
+
+
+def test_a_volume_moves_only_from_a_node_that_is_down(restoring, monkeypatch):
+    labels = {prepared.label("shop"): "true"}
+    nodes = [
+        {"ID": name, "Description": {"Hostname": name}, "Status": {"State": "ready"}, "Spec": {"Labels": labels | more}}
+        for name, more in (("a", {pins.label("shop", "shop_v"): "true"}), ("b", {}))
+    ]
+    monkeypatch.setattr(restoring.swarm, "run", lambda *_: "")
+    monkeypatch.setattr(restoring.swarm, "inspect", lambda kind, _: nodes if kind == "node" else [])
+    hosts = {name: {"node": name} for name in "ab"}
+    request = {"application": "shop", "host": "b", "results": {"inspect": hosts}}
+    parts = {"v": {"kind": "local", "docker_name": "shop_v"}}
+    restore = restoring.Restore({"directory": "", "applications": {"shop": {"parts": parts}}}, request)
+    deployed, snapshot = restoring.swarm.Deployed("shop"), Mock(tags={"host": "a"})
+    assert restore.place("v", snapshot, deployed) == {"host": "a"}
+    del hosts["a"]
+    with pytest.raises(restoring.Problem, match="a may run shop"):
+        restore.require_stoppable(deployed)
+    nodes[0]["Status"]["State"] = "down"
+    restore.require_stoppable(deployed)
+    assert restore.place("v", snapshot, deployed) == {"host": "b", "new_node": "b"}
+    request["host"] = ""
+    with pytest.raises(restoring.Problem, match="Set restore_host to one of b"):
+        restore.place("v", snapshot, deployed)
+
+
+def test_the_role_offsite_finds_the_settings():
+    directory = Role("offsite", {}).variables["__offsite_known"]["applications"]["directory"]
+    assert directory == Role("application_backups", {}).value("__application_backups_etc")
