@@ -26,7 +26,7 @@
   run_once: true
   any_errors_fatal: true
   tasks:
-    - name: Require applications, their repositories and all hosts
+    - name: Require applications, repository hosts and a run without --limit
       ansible.builtin.assert:
         that: __reason == ''
         fail_msg: "{{ __reason }} Nothing was backed up."

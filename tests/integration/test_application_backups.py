@@ -176,9 +176,10 @@ def test_an_interrupted_restore_is_repeated_and_the_replaced_data_returns(shop, 
     (shop.volume / "folder").symlink_to(tmp_path)
     later = shop.state()
 
-    with monkeypatch.context() as patch, pytest.raises(KeyboardInterrupt):
+    with monkeypatch.context() as patch:
         patch.setattr(module("redis_data"), "copy", Mock(side_effect=KeyboardInterrupt))
-        shop.restore()
+        with pytest.raises(KeyboardInterrupt):
+            shop.restore()
     replaced = shop.request["time"]
     assert shop.swarm.is_held and shop.state() not in (saved, later)
     with fails("was interrupted"):

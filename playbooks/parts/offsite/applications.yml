@@ -42,7 +42,7 @@
         application_backups_restore_replace_data: true
         application_backups_restore_accept_data_loss: "{{ application is defined and restore_accept_data_loss | default(false) | bool }}"
 
-    - name: Let the hosts upload the applications' backups from now on
+    - name: Allow the takeover of the applications' repositories in the bucket
       ansible.builtin.set_fact:
         __offsite_restored: [applications]
       when: application is undefined
