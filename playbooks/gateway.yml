@@ -58,3 +58,16 @@
   vars:
     restart_haproxy: "{{ (__haproxy_service | default({})).restart_needed | default(false) }}"
   tags: [gateway, load_balancers]
+
+# Last, because the CA connects to the virtual IP address.
+- name: Order the load balancers' ACME certificates
+  hosts: "{{ groups['load_balancers'] | default([]) }}"
+  become: true
+  gather_facts: false
+  tags: [gateway, load_balancers, haproxy]
+  tasks:
+    - name: Order and install the missing ACME certificates
+      ansible.builtin.include_role:
+        name: sutazai.platform.haproxy
+        tasks_from: order
+      when: __haproxy_fetched is defined

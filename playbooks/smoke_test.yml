@@ -13,7 +13,7 @@
     __urls: >-
       {{ [platform_edge_url.rstrip('/')] if platform_edge_url | default('', true)
          else ['https://'] | product(__addresses, [__port]) | map('join') | list }}
-    __own_certificate: "{{ haproxy_tls_cert_file is defined }}"
+    __own_certificate: "{{ haproxy_tls_cert_file is defined or __urls[0] | urlsplit('hostname') in haproxy_acme_names | default([]) }}"
     __task: {tenant_id: 1, agent_id: smoke-test, prompt: "What is the capital of France?"}
     __key: "{{ gateway_api_key | default('') }}"
     __key_file: "{{ platform_api_key_file | default('', true) | expanduser if __key else '' }}"

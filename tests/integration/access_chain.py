@@ -179,9 +179,11 @@ class Edge:
         table: dict,
         applications: Sequence[dict] = (),
         fabio: Sequence[dict] = (),
+        **haproxy_variables: object,
     ) -> None:
         self.directory, self._stack = directory, stack
         self._applications, self._fabio = list(applications), list(fabio)
+        self._variables = haproxy_variables
         certificates(directory, ",DNS:gateway-1")
         tls = ssl.create_default_context(cafile=directory / "ca.crt")
         port, status_port = {"envoy": self._envoy, "kong": self._kong}[engine](table)
@@ -218,8 +220,7 @@ class Edge:
             "platform_tls_ca_file": str(self.directory / "ca.crt"),
             "platform_tls_cert_file": str(self.directory / "host.crt"),
         }
-        role = Role(
-            "haproxy",
+        variables = dict(
             inventory,
             haproxy_routes=table,
             haproxy_address=HOST,
@@ -235,7 +236,8 @@ class Edge:
             __haproxy_configuration=str(configuration),
             __haproxy_socket=str(self.directory / "admin.sock"),
         )
-        for file in role.value("__haproxy_issuer_files"):
+        role = Role("haproxy", variables, **self._variables)
+        for file in (*role.value("__haproxy_issuer_files"), role.value("__haproxy_certificate_list")):
             Path(file["path"]).write_text(file["content"])
         configuration.write_text(role.value("__haproxy_rendered"))
         process = self._stack.enter_context(running(log, [HAPROXY, "-f", configuration]))

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import base64
 import contextlib
 import http.client
 import json
 import socket
 import ssl
 import threading
+import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
@@ -28,7 +30,15 @@ from tests.unit.roles.rendering import ROLES, Role
 pytestmark = pytest.mark.skipif(not (ENVOY and FABIO and HAPROXY), reason="needs ENVOY_BIN, FABIO_BIN and haproxy")
 
 KEY = "k" * 32
-APPLICATIONS = [{"name": "shop", "routes": {"open": {"authentication": "own"}}}]
+OTHER_KEY = "o" * 32
+ROUTES = {
+    "open": {"authentication": "own", "hosts": ["open.example"], "body_maximum_bytes": 12_000_000},
+    "api": {"hosts": ["api.example"]},
+    "ui": {"authentication": "login", "hosts": ["ui.example"], "body_maximum_bytes": 10},
+    "kept": {"strip_prefix": False},
+    "sticky": {"affinity": True, "hosts": ["sticky.example"]},
+}
+APPLICATIONS = [{"name": "shop", "routes": ROUTES}]
 UPGRADE = "Connection: Upgrade\r\nUpgrade: websocket"
 #: The example of RFC 6455.
 WEBSOCKET_KEY = "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ=="
@@ -48,7 +58,8 @@ class Instance(BaseHTTPRequestHandler):
             self.close_connection = True
             return
         headers = {name.lower(): value for name, value in self.headers.items()}
-        content = json.dumps({"path": self.path, "bytes": len(body), **headers}).encode()
+        port = self.connection.getsockname()[1]
+        content = json.dumps({"path": self.path, "bytes": len(body), "port": port, **headers}).encode()
         self.send_response(int(headers.get("respond-status", 200)))
         for name in ("Location", "Set-Cookie"):
             for value in self.headers.get_all(f"Respond-{name}", []):
@@ -59,7 +70,8 @@ class Instance(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         self.close_connection = True
-        if self.headers["Upgrade"]:
+        if self.headers["Upgrade"] == "websocket":
+            time.sleep(1.2 if self.path == "/slow" else 0)  # longer than Fabio's own WebSocket handler waits
             self.wfile.write(f"HTTP/1.1 101 Switching Protocols\r\n{UPGRADE}\r\n{WEBSOCKET_ACCEPT}\r\n\r\n".encode())
             self.wfile.write(self.rfile.readline().upper())
             return
@@ -109,13 +121,13 @@ def route(service: str, port: int, registered_as: str = "") -> str:
     return f'route add {registered_as or labels.consul_service} {prefix} http://{HOST}:{port}/ opts "{options}"'
 
 
-def start_fabio(directory: Path, stack: contextlib.ExitStack) -> int:
-    port, ui_port, consul_port, relay_port, *closed = free_ports(6)
-    first, second = instance(stack), instance(stack)
+def start_fabio(directory: Path, stack: contextlib.ExitStack, applications: list[Any], instances: list[str]) -> int:
+    directory.mkdir()
+    port, ui_port, consul_port, relay_port = free_ports(4)
     role = Role(
         "fabio",
         {"inventory_hostname": "fabio-1", "platform_address": HOST},
-        applications=APPLICATIONS,
+        applications=applications,
         fabio_port=port,
         fabio_ui_port=ui_port,
         fabio_consul_port=consul_port,
@@ -123,17 +135,7 @@ def start_fabio(directory: Path, stack: contextlib.ExitStack) -> int:
         fabio_tls_enabled=False,
         __fabio_relay_script_file=str(ROLES / "fabio/files/applications.lua"),
     )
-    services = {
-        "api": [first, second],
-        "open": [first],
-        "degraded": [*closed, silent_port(stack), first],
-        "down": closed,
-        # The table is then larger than one buffer of HAProxy.
-        **{f"agent-{number}": [first, second] for number in range(200)},
-    }
-    routes = [role.value("__fabio_relay_routes"), role.value("__fabio_turn_settings")["route"]]
-    routes += [route(service, each) for service, ports in services.items() for each in ports]
-    routes.append(route("taken", first, registered_as="app-blog-api"))
+    routes = [role.value("__fabio_relay_routes"), role.value("__fabio_turn_settings")["route"], *instances]
     properties, relay = directory / "fabio.properties", directory / "relay.cfg"
     properties.write_text(role.expression("{{ lookup('ansible.builtin.template', 'fabio.properties.j2') }}"))
     relay.write_text(role.value("__fabio_consul_settings"))
@@ -146,20 +148,38 @@ def start_fabio(directory: Path, stack: contextlib.ExitStack) -> int:
     return port
 
 
+def start_chain(
+    directory: Path, stack: contextlib.ExitStack, applications: list[Any], instances: list[str], **haproxy: object
+) -> Client:
+    """With two Fabio hosts, so that consecutive requests pass different relays."""
+    ports = [start_fabio(directory / name, stack, applications, instances) for name in ("fabio-1", "fabio-2")]
+    table = {
+        "consumers": [{"name": "buyer", "keys": [KEY]}, {"name": "other", "keys": [OTHER_KEY], "routes": ["agents"]}],
+        "upstreams": [{"name": "fabio", "hosts": [{"address": HOST, "port": ports[0]}]}],
+        "services": [{"name": "agents", "upstreams": [{"name": "fabio"}]}],
+        "routes": [{"name": "agents", "service": "agents", "path": "/api", "strip_path": True}],
+    }
+    fabio = [{"platform_address": HOST, "fabio_port": port, "fabio_tls_enabled": False} for port in ports]
+    edge = Edge(directory, stack, "envoy", table, applications, fabio, **haproxy)
+    return Client(edge.balancer.port, ssl.create_default_context(cafile=directory / "ca.crt"))
+
+
 @pytest.fixture(scope="module")
 def client(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Client]:
-    directory = tmp_path_factory.mktemp("requests")
     with contextlib.ExitStack() as stack:
-        port = start_fabio(directory, stack)
-        table = {
-            "consumers": [{"name": "buyer", "keys": [KEY]}],
-            "upstreams": [{"name": "fabio", "hosts": [{"address": HOST, "port": port}]}],
-            "services": [{"name": "agents", "upstreams": [{"name": "fabio"}]}],
-            "routes": [{"name": "agents", "service": "agents", "path": "/api", "strip_path": True}],
+        first, second, closed = instance(stack), instance(stack), free_ports(8)
+        services = {
+            "api": [first, second],
+            **{name: [first] for name in ("open", "ui", "kept")},
+            "sticky": [first, second, *closed[2:]],
+            "degraded": [*closed[:2], silent_port(stack), first],
+            "down": closed[:2],
+            # The table is then larger than one buffer of HAProxy.
+            **{f"agent-{number}": [first, second] for number in range(200)},
         }
-        fabio = [{"platform_address": HOST, "fabio_port": port, "fabio_tls_enabled": False}]
-        edge = Edge(directory, stack, "envoy", table, APPLICATIONS, fabio)
-        made = Client(edge.balancer.port, ssl.create_default_context(cafile=directory / "ca.crt"))
+        instances = [route(service, each) for service, ports in services.items() for each in ports]
+        instances.append(route("taken", first, registered_as="app-blog-api"))
+        made = start_chain(tmp_path_factory.mktemp("requests"), stack, APPLICATIONS, instances, haproxy_proxies=[HOST])
         eventually(lambda: made.post("/apps/shop/api/")[0] == 200)
         yield made
 
@@ -227,11 +247,11 @@ def test_a_response_is_streamed(client: Client, kind: str) -> None:
         assert response.read() == b"second\n"
 
 
-@pytest.mark.parametrize("service", ["api", "open"])
-def test_a_websocket_carries_data_in_both_directions(client: Client, service: str) -> None:
+@pytest.mark.parametrize("path", ["api/", "open/slow"])
+def test_a_websocket_carries_data_in_both_directions(client: Client, path: str) -> None:
     upgrade = f"{UPGRADE}\r\n{WEBSOCKET_KEY}"
     with client.tls.wrap_socket(socket.create_connection((HOST, client.port), 60), server_hostname=HOST) as edge:
-        edge.sendall(f"GET /apps/shop/{service}/ HTTP/1.1\r\nHost: e\r\nX-API-Key: {KEY}\r\n{upgrade}\r\n\r\n".encode())
+        edge.sendall(f"GET /apps/shop/{path} HTTP/1.1\r\nHost: e\r\nX-API-Key: {KEY}\r\n{upgrade}\r\n\r\n".encode())
         with edge.makefile("rb") as stream:
             assert stream.readline().split()[1] == b"101"
             http.client.parse_headers(stream)
@@ -255,3 +275,106 @@ def test_the_service_receives_the_clients_path(client: Client, path: str) -> Non
 def test_another_route_with_strip_path_does_not_lead_to_an_application(client: Client) -> None:
     assert client.post("/api/apps/shop/api/stripped")[0] == 403
     assert "/stripped" not in RECEIVED
+
+
+@pytest.mark.parametrize("host", ["open.example", "OPEN.example.:443"])
+@pytest.mark.parametrize("path", ["/", "/api/v1/tasks", "/apps/shop/api/", "/q/%2F/a;b=1?c=/", "//a//b", "/a%23,b"])
+def test_every_path_of_a_host_name_reaches_its_service_unchanged(client: Client, host: str, path: str) -> None:
+    status, seen = client.post(path, Host=host, X_Forwarded_Prefix="/x", X_Sutazai_Choice="/apps/shop/api")
+    assert (status, seen["x-sutazai-choice"].strip(), seen["host"]) == (200, "/apps/shop/open", host.lower())
+    assert seen["path"] == path.replace("//a", "/a")  # Python's server merges leading slashes
+    assert not {"x-forwarded-prefix", "x-sutazai-identity", "x-key-digest"} & set(seen)
+
+
+@pytest.mark.parametrize("path", ["/../api/", "/%2e%2E/api/", "/..%2Fapi/", "/..;/api/", "/..%252fapi", "/..\\a", "*"])
+def test_a_path_cannot_leave_a_host_name(client: Client, path: str) -> None:
+    assert client.post(path, Host="open.example")[0] == 400
+
+
+def test_a_host_name_needs_the_same_key_as_its_prefix(client: Client) -> None:
+    statuses = [client.post("/apps/shop/open/", Host="api.example", X_API_Key=key)[0] for key in (KEY, OTHER_KEY, "")]
+    assert statuses == [200, 403, 401]
+    assert client.post("/apps/shop/api/", X_API_Key="", X_Forwarded_Host="open.example")[0] == 401
+
+
+def test_a_host_name_keeps_the_paths_of_redirects_and_cookies(client: Client) -> None:
+    sent = {"Respond_Location": "http://open.example/login", "Respond_Set_Cookie": "id=1; Path=/"}
+    with client.open("POST", "/", b"", Host="open.example", **sent) as response:
+        assert response.headers["Location"] == "https://open.example/login"
+        assert response.headers.get_all("Set-Cookie") == ["id=1; Path=/"]
+
+
+def login(key: str, host: str = "ui.example") -> dict[str, str]:
+    return {"Host": host, "X_API_Key": "", "Authorization": f"Basic {base64.b64encode(f'me:{key}'.encode()).decode()}"}
+
+
+def test_a_browser_logs_in_with_a_key_that_the_service_never_sees(client: Client) -> None:
+    with client.open("GET", "/", Host="ui.example", X_API_Key="") as response:
+        assert (response.status, response.headers["WWW-Authenticate"].split()[0]) == (401, "Basic")
+    status, seen = client.post("/", b"", Origin="https://ui.example", **login(KEY))
+    assert (status, seen["x-consumer-custom-id"].split(";")[0], seen.get("authorization")) == (200, "buyer", None)
+    assert [client.post("/", b"", **login(key))[0] for key in ("", "wrong", OTHER_KEY)] == [401, 401, 403]
+    assert client.post("/", Host="ui.example")[0] == 200
+    for host in ("api.example", "edge.example"):
+        assert client.post("/apps/shop/ui/", b"", **login(KEY, host))[0] == 401
+
+
+@pytest.mark.parametrize(
+    ("method", "headers", "status"),
+    [
+        ("POST", {"Origin": "https://open.example"}, 403),
+        ("GET", {"Origin": "null"}, 403),
+        ("GET", {"Sec-Fetch-Site": "same-site", "Sec-Fetch-Dest": "image"}, 403),
+        ("POST", {"Sec-Fetch-Site": "cross-site", "Sec-Fetch-Dest": "document"}, 403),
+        ("GET", {"Sec-Fetch-Site": "cross-site", "Sec-Fetch-Dest": "document"}, 200),
+        ("POST", {"Sec-Fetch-Site": "same-origin", "Origin": "null"}, 200),
+    ],
+)
+def test_other_sites_can_only_link_to_a_login(client: Client, method: str, headers: Any, status: int) -> None:
+    FIRST_PART_READ.set()
+    with client.open(method, "/", b"", **login(KEY), **headers) as response:
+        assert response.status == status
+
+
+@pytest.mark.parametrize("rest", ["", "/", "?a=1", "/lab?a=1", "/a%23"])
+def test_a_service_can_keep_its_prefix(client: Client, rest: str) -> None:
+    seen = client.post(f"/apps/shop/kept{rest}")[1]
+    assert (seen["path"], seen.get("x-forwarded-prefix")) == (f"/apps/shop/kept{rest}", None)
+
+
+@pytest.mark.parametrize(
+    ("path", "accept", "expected"),
+    [
+        ("open?a=1", "text/html,*/*", (308, "/apps/shop/open/?a=1")),
+        ("open", "*/*", (200, None)),
+        ("open/a%23", "text/html", (200, None)),
+        ("kept", "text/html", (200, None)),
+    ],
+)
+def test_a_browser_is_redirected_to_the_final_slash(client: Client, path: str, accept: str, expected: Any) -> None:
+    FIRST_PART_READ.set()
+    with client.open("GET", f"/apps/shop/{path}", Accept=accept) as response:
+        assert (response.status, response.headers["Location"]) == expected
+
+
+def test_each_route_has_its_own_body_limit(client: Client) -> None:
+    assert client.post("/", b"x" * 12_000_000, Host="open.example")[1]["bytes"] == 12_000_000
+    for service, limit in {"open": 12_000_000, "ui": 10, "api": 10_485_760}.items():
+        status, error = client.post(f"/apps/shop/{service}/", Content_Length=str(limit + 1))
+        assert (status, error["detail"]) == (413, f"The request body exceeds the limit of {limit} bytes.")
+
+
+def test_a_client_stays_with_one_reachable_instance_by_its_address_or_cookie(client: Client) -> None:
+    def visit(number: int, cookie: str = "") -> tuple[int, str]:
+        sent = {"Host": "sticky.example", "X_Forwarded_For": f"192.0.2.{number}", "Cookie": cookie}
+        with client.open("POST", "/", b"", **sent) as response:
+            return json.load(response)["port"], ",".join(response.headers.get_all("Set-Cookie", []))
+
+    chosen = [visit(number) for number in range(24)]
+    assert [visit(number, "sutazai-instance=gone") for number in reversed(range(24))] == chosen[::-1]
+    assert len(set(chosen)) == 2
+    for port, cookie in set(chosen):
+        assert cookie.endswith("; Path=/; Secure; HttpOnly; SameSite=Lax")
+        assert {visit(number, cookie.split(";")[0]) for number in range(8)} == {(port, "")}
+    with client.open("POST", "/apps/shop/sticky/") as response:
+        assert "; Path=/apps/shop/sticky;" in response.headers["Set-Cookie"]

@@ -12,8 +12,20 @@ from ansible_collections.sutazai.platform.plugins.module_utils.applications.name
 from ansible_collections.sutazai.platform.plugins.module_utils.workers.autoscaler_rules import WrongRules, parse_rules
 
 ROOT = "/apps"
-ROUTE_KEYS = ("port", "authentication", "check_path", "check_interval_seconds", "metrics_path")
-AUTHENTICATIONS = ("key", "own")
+#: The keys that the load balancers and the relay apply, with their defaults.
+EDGE_DEFAULTS = {
+    "authentication": "key",
+    "hosts": [],
+    "certificate": "platform",
+    "affinity": False,
+    "strip_prefix": True,
+    "body_maximum_bytes": None,
+}
+ROUTE_KEYS = ("port", "check_path", "check_interval_seconds", "metrics_path", *EDGE_DEFAULTS)
+AUTHENTICATIONS = ("key", "login", "own")
+CERTIFICATES = ("platform", "acme", "own")
+#: A certificate for a name in Consul's domain would identify its holder as a part of the platform.
+HOST_NAME = re.compile(r"(?=.{,240}$)([a-z0-9]([a-z0-9-]{,61}[a-z0-9])?\.)+(?!consul$)[a-z]([a-z0-9-]{,61}[a-z0-9])?")
 SERVICE_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
 URL_PATH = re.compile(r"/[A-Za-z0-9._~/-]*")
 CHECK_INTERVAL_SECONDS = 5
@@ -37,6 +49,10 @@ def is_between(value: Any, lowest: int, highest: int) -> bool:
     return isinstance(value, int) and not isinstance(value, bool) and lowest <= value <= highest
 
 
+def are_host_names(value: Any) -> bool:
+    return isinstance(value, (list, tuple)) and all(HOST_NAME.fullmatch(str(name)) for name in value)
+
+
 def route_settings(service: str, route: Any) -> Mapping[str, Any]:
     """One entry of an application's `routes`, as a mapping. Raises ValueError."""
     where = f"routes.{service}"
@@ -53,7 +69,20 @@ def route_settings(service: str, route: Any) -> Mapping[str, Any]:
         if key == "port" and not is_between(value, 1, 65535):
             remedy = "Use the container's port, a number from 1 to 65535."
         elif key == "authentication" and value not in AUTHENTICATIONS:
-            remedy = "Use key or own."
+            remedy = "Use key, login or own."
+        elif key == "hosts" and not are_host_names(value):
+            remedy = "Use a list of lower-case DNS names, such as [shop.example.com], without * and outside .consul."
+        elif key == "certificate" and value not in CERTIFICATES:
+            remedy = "Use platform, acme or own."
+        elif key in ("affinity", "strip_prefix") and not isinstance(value, bool):
+            remedy = "Use true or false."
+        elif key == "body_maximum_bytes" and not is_between(value, 1, 2**63 - 1):
+            remedy = "Use a whole number of bytes, at least 1."
+        elif key == "strip_prefix" and not value and route.get("hosts"):
+            remedy = "A service with hosts runs at the path /. Remove strip_prefix or hosts."
+        # On the shared origin, any other application could obtain the key that a browser has stored for a login.
+        elif (key == "certificate" or (key, value) == ("authentication", "login")) and not route.get("hosts"):
+            remedy = f"This setting needs a host name. Set {where}.hosts."
         elif key == "check_interval_seconds" and not is_between(value, 1, LONGEST_CHECK_INTERVAL_SECONDS):
             remedy = f"Use a whole number from 1 to {LONGEST_CHECK_INTERVAL_SECONDS}."
         elif key.endswith("_path") and not URL_PATH.fullmatch(str(value)):

@@ -4,12 +4,17 @@
 from __future__ import annotations
 
 import hashlib
+import itertools
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
 from ansible_collections.sutazai.platform.plugins.module_utils.applications.names import NAME, NAME_RULE, prefixed
-from ansible_collections.sutazai.platform.plugins.module_utils.applications.routes import ROOT, route_settings
+from ansible_collections.sutazai.platform.plugins.module_utils.applications.routes import (
+    EDGE_DEFAULTS,
+    ROOT,
+    route_settings,
+)
 from ansible_collections.sutazai.platform.plugins.module_utils.common.components import is_on
 from ansible_collections.sutazai.platform.plugins.module_utils.gateway.model import (
     ActiveCheck,
@@ -21,6 +26,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.gateway.model imp
     Table,
     Tls,
     Upstream,
+    within,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.gateway.routes import Problem, WrongTable, examine
 
@@ -32,8 +38,13 @@ RETRIES = 8
 @dataclass(frozen=True)
 class Application:
     name: str
-    #: The services that authenticate their clients themselves.
-    own: tuple[str, ...]
+    #: The settings of each service in `routes`, with the edge's defaults.
+    services: Mapping[str, Mapping[str, Any]]
+
+    @property
+    def own(self) -> list[str]:
+        """The services that authenticate their clients themselves."""
+        return [service for service, route in self.services.items() if route["authentication"] == "own"]
 
     @property
     def route(self) -> str:
@@ -54,6 +65,7 @@ def routed(applications: Any) -> list[Application]:
     if not isinstance(applications or [], (list, tuple)):
         raise invalid("applications is not a list.", "Use a list with one entry for each application.")
     found = []
+    owners: dict[str, str] = {}
     for entry in applications or []:
         name = str(entry.get("name", "")) if isinstance(entry, Mapping) else ""
         if not NAME.fullmatch(name):
@@ -67,8 +79,12 @@ def routed(applications: Any) -> list[Application]:
             settings = {str(key): route_settings(str(key), value) for key, value in routes.items() if value}
         except ValueError as error:
             raise invalid("A route is invalid.", str(error), where) from None
-        own = sorted(service for service, route in settings.items() if route.get("authentication") == "own")
-        found.append(Application(name, tuple(own)))
+        for service, route in settings.items():
+            for host in route.get("hosts", ()):
+                if host in owners:
+                    raise invalid(f"The host name {host} is already in {owners[host]}.", "List each name once.", where)
+                owners[host] = f"{where}.routes.{service}.hosts"
+        found.append(Application(name, {key: {**EDGE_DEFAULTS, **settings[key]} for key in sorted(settings)}))
     return found
 
 
@@ -110,10 +126,25 @@ def permitted(consumer: Consumer, table: Table, applications: Iterable[Applicati
     return replace(consumer, routes=(*consumer.routes, *reading))
 
 
+def service_conflicts(table: Table, application: Application) -> Iterable[Problem]:
+    for service, settings in application.services.items():
+        where = f"applications[{application.name}].routes.{service}"
+        if settings["authentication"] == "login" and not table.consumers:
+            what = "authentication is login, but gateway_routes has no consumers, so the service would be public."
+            yield Problem(what, where, "Add a consumer with a key.")
+        for host, route in itertools.product(settings["hosts"], table.routes):
+            # A route with hosts takes precedence over the application's route and its authorization.
+            covers = not route.exact and route.path in ("/", ROOT)
+            if host in route.hosts or (covers and any(within(host, pattern) for pattern in route.hosts)):
+                what = f"The host name {host} also matches the route {route.name} in gateway_routes."
+                yield Problem(what, where, "Use another name, or change that route's hosts.")
+
+
 def conflicts(table: Table, applications: Iterable[Application]) -> list[Problem]:
-    problems = []
+    problems: list[Problem] = []
     names = {*table.upstreams, *table.services, *(route.name for route in table.routes)}
     for application in applications:
+        problems += service_conflicts(table, application)
         for name in sorted(names & {UPSTREAM, *(route.name for route in routes_of(application))}):
             what = f"The application {application.name} needs the name {name}."
             problems.append(Problem(what, "gateway_routes", f"Rename the entry {name}."))

@@ -27,16 +27,31 @@ local function read_table()
   instances, avoided_until = found, avoided
 end
 
--- A random instance that this request has not tried. One that recently accepted no connection is the last resort.
-local function choose(prefix, tried)
+-- The instances that this request has not tried. Those that recently accepted no connection are the last resort.
+local function candidates(prefix, tried)
   local preferred, others = {}, {}
   for _, address in ipairs(instances[prefix] or {}) do
     if not (tried .. " "):find(" " .. address .. " ", 1, true) then
       table.insert((avoided_until[address] or 0) < now() and preferred or others, address)
     end
   end
-  local candidates = #preferred > 0 and preferred or others
-  return #candidates > 0 and candidates[math.random(#candidates)] or nil
+  return #preferred > 0 and preferred or others
+end
+
+local function cookie_of(txn, address)
+  return string.format("%x", txn.c:xxh64(address))
+end
+
+-- The instance in the cookie, or else the client's by rendezvous hashing. All relays agree without shared state.
+local function choose_for_client(txn, addresses, client)
+  local cookie, best, highest = txn:get_var("txn.cookie"), nil, math.mininteger
+  for _, address in ipairs(addresses) do
+    if cookie and cookie == cookie_of(txn, address) then return address end
+    local score = txn.c:xxh64(client .. " " .. address)
+    if score >= highest then best, highest = address, score end
+  end
+  txn:set_var("txn.new_cookie", cookie_of(txn, best))
+  return best
 end
 
 core.register_action("choose_instance", { "http-req" }, function(txn)
@@ -47,8 +62,9 @@ core.register_action("choose_instance", { "http-req" }, function(txn)
     read_at = now()
     read_table()
   end
-  local address = choose(prefix, tried)
-  if not address then return end
+  local addresses, client = candidates(prefix, tried), txn:get_var("txn.client")
+  if #addresses == 0 then return end
+  local address = client and choose_for_client(txn, addresses, client) or addresses[math.random(#addresses)]
   local host, port = address:match("^%[?(.-)%]?:(%d+)$")
   txn:set_var("txn.host", host)
   txn:set_var("txn.port", tonumber(port))
@@ -57,6 +73,7 @@ end)
 
 -- A path that is already below the application's prefix comes from a service that knows its public address.
 local function public_path(path, prefix)
+  if prefix == "" then return path end
   local application = prefix:match("^/apps/[^/]+")
   if (path .. "/"):sub(1, #application + 1) == application .. "/" then return path end
   return prefix .. path
@@ -81,6 +98,8 @@ end
 
 core.register_action("add_prefix", { "http-res" }, function(txn)
   local prefix, host, headers = txn:get_var("txn.prefix"), txn:get_var("txn.public_host"), txn.http:res_get_headers()
+  -- With its own host name, a service only needs https in its redirects.
+  if txn:get_var("txn.site") then prefix = "" end
   for name, public in pairs({ ["location"] = public_location, ["set-cookie"] = public_cookie }) do
     local values, index = headers[name] or {}, 0
     txn.http:res_del_header(name)

@@ -16,6 +16,13 @@ haproxy_tls_minimum_version: TLSv1.2
 haproxy_platform_ca_file: "{{ platform_tls_ca_file | default('/etc/sutazai/pki/ca.crt') }}"
 haproxy_platform_cert_file: "{{ platform_tls_cert_file | default('/etc/sutazai/pki/host.crt') }}"
 haproxy_tls_reload_directory: "{{ platform_tls_directory | default('/etc/sutazai/pki') }}/reload.d"
+haproxy_acme_directory_url: ""
+haproxy_acme_email: ""
+haproxy_acme_names: []
+haproxy_acme_environment: {}
+haproxy_consul_management_token: "{{ platform_consul_management_token | default('') }}"
+haproxy_reissue_token_before: "{{ platform_consul_reissue_tokens_before | default(0) }}"
+haproxy_retire_former_token: "{{ platform_consul_retire_former_tokens | default(false) }}"
 haproxy_cors_origins: []
 haproxy_proxies: []
 haproxy_rate_limits_enabled: true

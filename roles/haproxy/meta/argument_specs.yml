@@ -99,6 +99,37 @@ argument_specs:
         description: Directory of the reload hooks that the role C(pki) runs after it renews a certificate.
         type: path
         default: "{{ platform_tls_directory | default('/etc/sutazai/pki') }}/reload.d"
+      haproxy_acme_directory_url:
+        description: >-
+          Directory URL of the ACME CA, such as V(https://acme-v02.api.letsencrypt.org/directory). By setting it, you accept the CA's terms of service.
+        type: str
+        default: ""
+      haproxy_acme_email:
+        description: Contact address with which the ACME account is created.
+        type: str
+        default: ""
+      haproxy_acme_names:
+        description: DNS names of the platform's own address that get ACME certificates. A service sets C(certificate) in its route instead.
+        type: list
+        elements: str
+        default: []
+      haproxy_acme_environment:
+        description: Environment variables for lego, such as C(HTTPS_PROXY), or C(LEGO_CA_CERTIFICATES) with the root certificate file of a private CA.
+        type: dict
+        default: {}
+      haproxy_consul_management_token:
+        description: Consul ACL management token. Only ACME certificates need it.
+        type: str
+        no_log: true
+        default: "{{ platform_consul_management_token | default('') }}"
+      haproxy_reissue_token_before:
+        description: Replace the Consul ACL token if it was created before this Unix timestamp. Set by C(sutazai.platform.rotate_secrets).
+        type: int
+        default: "{{ platform_consul_reissue_tokens_before | default(0) }}"
+      haproxy_retire_former_token:
+        description: Whether to delete old tokens that have been replaced. C(sutazai.platform.rotate_secrets) enables this in its last step.
+        type: bool
+        default: "{{ platform_consul_retire_former_tokens | default(false) }}"
       haproxy_cors_origins:
         description: Origins of the web pages that may call the paths below C(/v1/), such as V(https://chat.example.com), or V(*) for every origin.
         type: list
@@ -199,6 +230,16 @@ argument_specs:
     description: >-
       Finishes in-flight requests and stops HAProxy. Run on one host, after keepalived on that host has released the virtual IP address. HAProxy
       starts again at the next boot.
+    options: *options
+  order:
+    short_description: Order the missing ACME certificates
+    description: >-
+      Orders the missing ACME certificates without waiting for the timer, and installs them. Run after C(main), once the CA can reach the load
+      balancers. A failed order prints a warning.
+    options: *options
+  rotate_token:
+    short_description: Rotate the Consul ACL token for the ACME certificates
+    description: Rotates the Consul ACL token for the ACME certificates, if the host has one. Used by C(sutazai.platform.rotate_secrets).
     options: *options
   upgrade_plan:
     short_description: Compare the running HAProxy version with the available version

@@ -34,3 +34,21 @@ rules:
     otherwise: haproxy_tls_cert_file must be the certificate and not the private key, but is {{ haproxy_tls_cert_file }}. Set it to the certificate file.
   - holds: "{{ 0 <= haproxy_traced_percent | int <= 100 }}"
     otherwise: haproxy_traced_percent is {{ haproxy_traced_percent }}, which is out of range. Set an integer from 0 to 100.
+  - holds: "{{ haproxy_acme_names | reject('match', '([a-z0-9][a-z0-9-]*[.])+[a-z][a-z0-9-]*\\Z') | length == 0 }}"
+    otherwise: haproxy_acme_names is {{ haproxy_acme_names }}. Use lower-case DNS names without wildcards, such as api.example.com.
+  - holds: "{{ not __haproxy_acme_names or haproxy_acme_directory_url is match('https://\\S+\\Z') }}"
+    otherwise: >-
+      haproxy_acme_directory_url is '{{ haproxy_acme_directory_url }}'. For ACME certificates, set it to your CA's directory, such as
+      https://acme-v02.api.letsencrypt.org/directory.
+  - holds: "{{ not __haproxy_acme_names or haproxy_acme_email is match('[^@/\\s]+@[^@/\\s]+\\Z') }}"
+    otherwise: haproxy_acme_email is '{{ haproxy_acme_email }}'. For ACME certificates, set it to the account's contact address.
+  - holds: "{{ not __haproxy_acme_names or haproxy_redirect_port | int > 0 }}"
+    otherwise: haproxy_redirect_port is 0, but an ACME CA validates names over HTTP. Set it to 80.
+  - holds: "{{ not __haproxy_acme_names or groups['consul_servers'] | default([]) | length > 0 }}"
+    otherwise: The load balancers share ACME certificates through Consul. Add hosts to the group consul_servers.
+  - holds: "{{ not __haproxy_service_hosts or not __haproxy_service_hosts | intersect(__haproxy_platform_hosts) }}"
+    otherwise: >-
+      A route in applications has the host name {{ __haproxy_service_hosts | intersect(__haproxy_platform_hosts) | join(', ') }}, which belongs to the
+      platform's API or to one of its hosts. Give the service a name of its own.
+  - holds: "{{ __haproxy_callers | length > 0 or 'login' not in __haproxy_applications.services | map(attribute='authentication') }}"
+    otherwise: A route in applications has the authentication login, but haproxy_routes has no consumers. Add a consumer to gateway_routes.

@@ -25,6 +25,10 @@
     files: "{{ __haproxy_issuer_files }}"
   when: __haproxy_issuers | length > 0
 
+- name: Prepare the certificates of the host names
+  ansible.builtin.import_tasks: certificates.yml
+  when: __haproxy_lists_certificates
+
 - name: Write the HAProxy configuration and certificate reload hook
   sutazai.platform.files:
     files:
@@ -36,4 +40,6 @@
       - path: "{{ haproxy_tls_reload_directory }}/haproxy"
         content: "{{ lookup('sutazai.platform.template', 'reload-certificates.j2') }}"
         mode: "0755"
+    look_for: ["{{ __haproxy_acme_unit }}.timer"]
+  register: __haproxy_configured
   diff: "{{ ansible_diff_mode and __haproxy_callers | length == 0 }}" # consumers add key digests and the signing key to the file

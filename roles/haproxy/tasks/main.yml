@@ -16,3 +16,9 @@
     file: register.yml
     apply: {tags: [haproxy, haproxy_register]}
   tags: [haproxy, haproxy_register]
+- name: Set up or remove the renewal of ACME certificates
+  ansible.builtin.include_tasks:
+    file: "{{ 'acme.yml' if __haproxy_acme_names else 'acme_remove.yml' }}"
+    apply: {tags: [haproxy, haproxy_acme]}
+  when: (__haproxy_acme_names + __haproxy_configured.found_paths | default([])) | length > 0
+  tags: [haproxy, haproxy_acme]

@@ -12,6 +12,7 @@ __haproxy_ports: >-
 __haproxy_names: "{{ haproxy_tcp_frontends | map(attribute='name') }}"
 __haproxy_reload_paths:
   - "{{ __haproxy_configuration }}"
+  - "{{ __haproxy_certificate_list.path }}"
   - "{{ haproxy_tls_cert_file }}"
   - "{{ __haproxy_tls_key_file }}"
   - "{{ haproxy_platform_ca_file }}"
@@ -19,6 +20,47 @@ __haproxy_reload_paths:
 # Its version is what a running HAProxy is asked for.
 __haproxy_rendered: "{{ lookup('sutazai.platform.template', 'haproxy.cfg.j2') }}"
 __haproxy_version: "{{ __haproxy_rendered | hash('sha256') }}"
+
+__haproxy_service_hosts: "{{ __haproxy_applications.hosts.values() | flatten }}"
+__haproxy_platform_hosts: >-
+  {{ haproxy_acme_names + [platform_edge_url | default('', true) | urlsplit('hostname')] + groups['all'] | default([])
+     + (['edge'] + groups['all'] | default([])) | product([platform_domain | default('')]) | map('join', '.') }}
+__haproxy_lists_certificates: "{{ (__haproxy_service_hosts + haproxy_acme_names) | length > 0 }}"
+__haproxy_certificates: >-
+  {{ ('crt-list ' ~ __haproxy_certificate_list.path if __haproxy_lists_certificates else 'crt ' ~ haproxy_tls_cert_file)
+     ~ (' crt ' ~ __haproxy_acme_directory ~ '/certificates' if __haproxy_acme_names else '') }}
+# With !*, the default certificate serves only the names that no other certificate has.
+__haproxy_certificate_list:
+  path: "{{ __haproxy_configuration | dirname }}/certificates.list"
+  content: |
+    {{ haproxy_tls_cert_file }} !*
+    {% for host in __haproxy_applications.hosts.platform %}
+    {{ haproxy_platform_cert_file }} {{ host }}
+    {% endfor %}
+
+__haproxy_acme_names: "{{ (haproxy_acme_names + __haproxy_applications.hosts.acme) | unique | sort }}"
+__haproxy_acme_directory: /var/lib/sutazai-acme
+__haproxy_acme_program: /usr/local/sbin/sutazai-acme
+__haproxy_acme_unit: /etc/systemd/system/sutazai-acme
+__haproxy_acme_prefix: sutazai/acme/
+__haproxy_acme_settings:
+  names: "{{ __haproxy_acme_names }}"
+  server: "{{ haproxy_acme_directory_url }}"
+  email: "{{ haproxy_acme_email }}"
+  environment: "{{ haproxy_acme_environment }}"
+  user: sutazai-acme
+  # Each CA has its own account and certificates.
+  store_url: "{{ __haproxy_consul_url }}/v1/kv/{{ __haproxy_acme_prefix }}{{ (haproxy_acme_directory_url | hash('sha256'))[:16] }}"
+  address: "{{ '127.0.0.1' if haproxy_address in ['*', ''] else haproxy_address | trim('[]') }}"
+  https_port: "{{ haproxy_port | int }}"
+  http_port: "{{ haproxy_redirect_port | int }}"
+  reload: ["{{ haproxy_tls_reload_directory }}/haproxy"]
+  metrics_file: /var/lib/sutazai-metrics/acme.prom # the role exporter reads this directory
+__haproxy_consul_url: http://127.0.0.1:8500
+# The management token goes only to Consul servers.
+__haproxy_consul_host: >-
+  {{ inventory_hostname if inventory_hostname in groups['consul_servers']
+     else groups['consul_servers'][groups['all'].index(inventory_hostname) % (groups['consul_servers'] | length)] }}
 
 __haproxy_callers: "{{ haproxy_routes.consumers | default([], true) }}"
 __haproxy_applications: "{{ applications | default([]) | sutazai.platform.application_paths }}"
@@ -57,7 +99,7 @@ __haproxy_too_large:
   type: about:blank
   title: Content Too Large
   status: 413
-  detail: &too_large The request body exceeds the limit of {{ haproxy_request_body_maximum_bytes | int }} bytes.
+  detail: &too_large The request body exceeds the limit of @LIMIT@ bytes.
   error: {message: *too_large, type: invalid_request_error, param: null, code: request_too_large}
 __haproxy_unauthorized:
   type: about:blank

@@ -39,7 +39,15 @@ def test_a_service_without_a_route_publishes_nothing_and_can_be_scaled() -> None
         (True, None, "Set routes.api.port"),
         ({"port": True}, None, "routes.api.port is True"),
         ({"prot": 80}, None, "routes.api.prot is not"),
-        ({"authentication": "none"}, None, "Use key or own"),
+        ({"authentication": "none"}, None, "Use key, login or own"),
+        ({"authentication": "login"}, None, "Set routes.api.hosts"),
+        ({"certificate": "acme", "hosts": []}, None, "Set routes.api.hosts"),
+        ({"certificate": True}, None, "Use platform, acme or own"),
+        ({"hosts": "a.example"}, None, "Use a list"),
+        *(({"hosts": [name]}, None, "DNS names") for name in ("*.a.b", "a.b\n", "10.0.0.1", "a", "server.dc1.consul")),
+        ({"hosts": ["a.example"], "strip_prefix": False}, None, "Remove strip_prefix or hosts"),
+        ({"affinity": "cookie"}, None, "Use true or false"),
+        ({"body_maximum_bytes": "10M"}, None, "number of bytes"),
         ({"check_path": "health"}, None, "Start with a slash"),
         (None, {**RULE, "min_replicas": 9}, "scaling.api.min_replicas"),
     ],
@@ -60,6 +68,23 @@ def test_a_conflicting_path_and_missing_fabio_hosts_are_rejected() -> None:
     table["routes"][0]["path"] = "/apps/shop/open/x"
     with pytest.raises(routes.WrongTable, match="belongs to the application shop"):
         applications.read(table, [SHOP], FABIO)
+
+
+@pytest.mark.parametrize(
+    ("services", "route", "message"),
+    [
+        ({"a": {}, "b": {}}, {}, "is already in"),
+        ({"a": {"authentication": "login"}}, {}, "no consumers"),
+        ({"a": {}}, {"hosts": ["shop.example.org"]}, "also matches the route"),
+        ({"a": {}}, {"hosts": ["*.example.org"], "path": "/"}, "also matches the route"),
+    ],
+)
+def test_a_host_name_has_one_meaning_and_a_login_needs_consumers(services: Any, route: Any, message: str) -> None:
+    table = sound()
+    table["routes"][0].update(route)
+    named = {name: {"hosts": ["shop.example.org"], **settings} for name, settings in services.items()}
+    with pytest.raises(routes.WrongTable, match=message):
+        applications.read(table, [{"name": "shop", "routes": named}], FABIO)
 
 
 def test_kong_requires_a_key_on_every_route_but_those_with_their_own_authentication() -> None:

@@ -27,3 +27,18 @@ groups:
         annotations:
           summary: keepalived runs on no load balancer, so no host holds the virtual IP address.
           runbook: docs/alerts.md#virtualaddressnotheld
+      # Both timestamps are 0 until the first order has succeeded.
+      - alert: AcmeRenewalFailing
+        expr: min by (name) (sutazai_acme_renewal_timestamp_seconds) < time()
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: The ACME certificate of {{ $labels.name }} is missing or has not been renewed.
+          runbook: docs/alerts.md#acmerenewalfailing
+      - alert: AcmeCertificateExpiryCritical
+        expr: min by (name) (sutazai_acme_expiry_timestamp_seconds > 0 < time() + 3 * 86400 and sutazai_acme_renewal_timestamp_seconds < time())
+        for: 1h
+        labels: {severity: critical}
+        annotations:
+          summary: The ACME certificate of {{ $labels.name }} has expired or expires within 3 days.
+          runbook: docs/alerts.md#acmecertificateexpirycritical
