@@ -11,7 +11,7 @@ from lab.console import Console
 from lab.settings import Settings
 
 
-def add(console: Console, settings: Settings, redis_hosts: Iterable[str]) -> None:
+def add(console: Console, settings: Settings, store_hosts: Iterable[str]) -> None:
     source, target = settings.checkout / "tests/e2e/applications", settings.project / "files/applications"
     shutil.copytree(source, target, ignore=shutil.ignore_patterns("__pycache__"))
     (target / "applications.yml").rename(settings.inventory / "group_vars/all/applications.yml")
@@ -23,4 +23,5 @@ def add(console: Console, settings: Settings, redis_hosts: Iterable[str]) -> Non
         way_out="Check the connection to PyPI, run `make lab-down`, and try again.",
     )
     with settings.host_files[0].open("a", encoding="utf-8") as hosts:
-        hosts.write("    application_redis:\n      hosts:\n" + "".join(f"        {name}:\n" for name in redis_hosts))
+        members = "".join(f"        {name}:\n" for name in store_hosts)
+        hosts.writelines(f"    {group}:\n      hosts:\n{members}" for group in ("application_redis", "volumes"))

@@ -319,7 +319,7 @@ components:
     connect: edge.service.consul:443
     operations:
       <<: *stateless
-      rotation: {shared: HAProxy reloads the certificates}
+      rotation: {tasks: HAProxy reloads the certificates. ACME renewal gets a new Consul token}
     roles:
       haproxy:
         loads_ca: script
@@ -330,7 +330,7 @@ components:
           - {held_by: [haproxy], ports: [haproxy_status_port], purpose: statistics and metrics, sources: [load_balancers, monitoring, operators]}
           - {held_by: [haproxy], ports: [haproxy_peers_port], purpose: rate limit counters, sources: [load_balancers], tls: true, auth: host certificate}
           - {ports: ["haproxy_tcp_frontends[].port"], purpose: forwarded TCP connections, sources: [all, edge_clients]}
-        units: [haproxy]
+        units: [haproxy, sutazai-acme]
         metrics: [edge]
         packages: [haproxy]
         drain_steps: {drain: 15}
@@ -459,8 +459,8 @@ components:
     alone: true
     speaks: each
     operations:
-      backup: {excluded: The daily snapshots stay on the hosts}
-      restore: {excluded: No playbook loads a snapshot}
+      backup: {none: The role application_backups saves the data}
+      restore: {none: The role application_backups restores the data}
       recovery: {plan: Each application's most advanced replica is promoted}
       rotation: {shared: A script loads the certificates. The passwords are not rotated}
       replacement: {checked: The new servers become replicas}
@@ -555,8 +555,8 @@ components:
     groups: [swarm_managers, agents]
     speaks: each
     operations:
-      backup: {excluded: Volumes are not saved}
-      restore: {excluded: Volumes return empty}
+      backup: {none: The role application_backups saves the data}
+      restore: {none: The role application_backups restores the data}
       recovery: {reported: Local volumes are lost with their host}
       rotation: {shared: Only builds and uploads read the CA. Containers use the proxies and have no copy}
       replacement: {site: The host's local volumes are lost}
@@ -564,6 +564,29 @@ components:
       applications:
         loads_ca: itself
         only_if: applications
+
+  - name: application_backups
+    title: Applications' backups
+    groups: [backup]
+    speaks: each
+    operations:
+      backup: {playbook: "Each application's databases, Redis and volumes"}
+      restore: {playbook: One application at a time}
+      recovery: {reported: Each host has a complete repository}
+      rotation: {shared: Each connection reads the certificates}
+      replacement: {site: The new repository starts empty}
+    roles:
+      application_backups:
+        loads_ca: itself
+        groups: [backup, swarm_managers, agents, postgresql, application_redis]
+        only_if: applications
+        only_with: backup
+        ports:
+          - {held_by: [python3], group: backup, ports: [application_backups_port], purpose: backups of applications,
+             sources: [backup, application_hosts, postgresql, application_redis], tls: true, auth: host certificate and password}
+        units: [sutazai-application-backups, sutazai-application-backups-scheduled, sutazai-application-backups-expire]
+        packages: [restic]
+        backup_as: applications
 
   - name: models
     title: Models

@@ -100,3 +100,6 @@
   ansible.builtin.import_playbook: ../verify.yml
   vars: {verify_role: application_postgresql, verify_hosts: *nodes}
   tags: *postgresql
+
+- name: Schedule the applications' backups
+  ansible.builtin.import_playbook: backups.yml
