@@ -168,7 +168,7 @@ class LoadBalancer:
             )
             keys.mkdir(parents=True)
             shutil.copy(self.directory / "account.key", keys / f"{self.email}.key")
-            for path in (*Path(work).rglob("*"), work):
+            for path in (*Path(work).rglob("*"), Path(work)):
                 shutil.chown(path, self.user)
             account = [f"--server={self.server}", f"--email={self.email}", "--accept-tos", f"--path={work}"]
             done = subprocess.run(
