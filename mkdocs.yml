@@ -25,6 +25,7 @@ nav:
   - Run agents:
       - run/deploy.md
       - run/stores.md
+      - run/volumes.md
       - run/routes.md
       - run/models.md
       - run/workers.md

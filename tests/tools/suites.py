@@ -246,7 +246,7 @@ EVERY_RUN = frozenset(
         *("docker", "envoy_gateway", "exporter", "fabio", "guard", "haproxy", "keepalived", "ollama", "patroni"),
         *("pgbackrest", "pgbouncer", "pki", "prometheus", "rabbitmq", "redis", "registrar", "registry", "runtime"),
         *("swarm", "firewall", "applications", "application_network", "application_postgresql", "application_proxy"),
-        *("application_redis", "log_shipper", "victorialogs"),
+        *("application_redis", "application_backups", "glusterfs", "log_shipper", "victorialogs"),
     }
 )
 FULL_LAB = "lab only: `make lab SIZE=full`"
