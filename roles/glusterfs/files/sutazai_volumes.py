@@ -83,7 +83,7 @@ def write_metrics(brick: Path | None) -> None:
 
 
 def docker_volumes(mounts: str) -> list[str]:
-    return re.findall(r"^\S*client\.vol \S*/volumes/([^/ ]+)/_data fuse\.glusterfs ", mounts, re.MULTILINE)
+    return re.findall(r"^glusterfs:volumes \S*/volumes/([^/ ]+)/_data fuse\.glusterfs ", mounts, re.MULTILINE)
 
 
 def unmount() -> None:

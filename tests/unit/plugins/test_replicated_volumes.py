@@ -115,6 +115,7 @@ def test_a_move_keeps_the_source_and_the_earlier_directory(volume, tmp_path):
 def test_storage_changes_only_on_request_and_never_to_an_empty_volume(volume, tmp_path):
     spec = {"Labels": {"volume.sutazai.shop.shop_data": "true"}, "Role": "worker", "Availability": "active"}
     node = {"ID": "n", "Spec": spec, "Description": {"Hostname": "n"}, "Status": {"State": "ready", "Addr": "10.0.0.1"}}
+    node["Version"] = {"Index": 1}
     local = {"10.0.0.1": {"shop_data": False}}
     assert moves.planned([volume], tmp_path, [node], local, ["shop"]) == [{**volume, "address": "10.0.0.1"}]
     for nodes, found, requested, message in (
