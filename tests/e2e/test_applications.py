@@ -64,6 +64,14 @@ def test_mounted_source_runs_and_calls_a_container_name(edge):
     assert "RELEASE" in response["backend"]
 
 
+@pytest.mark.usefixtures("member")
+def test_a_file_in_a_replicated_volume_is_on_three_disks(platform):
+    ((node, container),), name = containers(platform, "blog_api"), uuid.uuid4().hex
+    node.run(f"docker exec {container} sh -c 'echo stored > /var/tmp/{name}'")
+    read = f"cat /var/lib/sutazai-volumes/brick/blog/uploads/{name}"
+    assert [each.run(read) for each in platform.group("volumes")] == ["stored\n"] * 3
+
+
 def test_only_a_route_with_its_own_authentication_needs_no_key(edge):
     assert get(edge, "shop/planner/info", Authorization="Bearer own")["authorization"] == "Bearer own"
     for path in ("shop/api/", "blog/api/", "shop/planner-2/"):

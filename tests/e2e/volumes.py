@@ -99,10 +99,9 @@ class Hosts:
 @pytest.fixture(scope="module")
 def hosts(tmp_path_factory):
     made = Hosts(tmp_path_factory.mktemp("volumes"))
-    if not os.environ.get("REUSE"):
-        for step in ("docker", "image", "mirror", "artifacts", "hosts"):
-            molecule_hosts.STEPS[step](made.console, made.settings, made.all)
-        made.play(entries=["base/main", "pki/main"])
+    for step in ("docker", "image", "mirror", "artifacts", "hosts"):
+        molecule_hosts.STEPS[step](made.console, made.settings, made.all)
+    made.play(entries=["base/main", "pki/main"])
     yield made
     if not os.environ.get("KEEP"):
         molecule_hosts.destroy(made.console, made.settings, made.all)

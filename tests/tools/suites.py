@@ -33,6 +33,7 @@ CHECK_NEW_HOSTS = Step("check mode on new hosts", [*TOOL, "fresh"], needs=[NEW_H
 
 LOOPBACK = [stages.BINARIES, stages.RUNTIME_VENV]
 THREE_HOSTS = [REMOVE_LAB, *with_environment(stages.SMALL, NEW_HOSTS, CONVERGE)]
+WITH_BUCKET = [REMOVE_LAB, *with_environment(BUCKET, NEW_HOSTS, CONVERGE)]
 SEPARATE_HOSTS = [REMOVE_LAB, *with_environment(TOPOLOGY, NEW_HOSTS, CHECK_NEW_HOSTS, CONVERGE)]
 
 
@@ -168,10 +169,19 @@ SUITES = {
         THREE_HOSTS,
         lambda: [under_load("growth to five hosts", "growth")],
     ),
+    "application-data": Suite(
+        "Three hosts and a bucket: releases, restores of one application, moved volumes, and jobs on killed hosts",
+        PLATFORM,
+        WITH_BUCKET,
+        lambda: with_environment(
+            BUCKET, *named_files(*(f"application_{name}" for name in ("releases", "restore", "volumes", "durability")))
+        ),
+        (*dependencies.LAB, "restic", "seaweedfs"),
+    ),
     "drills": Suite(
         "Three hosts and a bucket: the restore drill, a rebuild, Neo4j's failover, power failures and a full disk",
         PLATFORM,
-        [REMOVE_LAB, *with_environment(BUCKET, NEW_HOSTS, CONVERGE)],
+        WITH_BUCKET,
         lambda: [
             pytest(name, "-sx", f"tests/e2e/{name}.py", stages.SMALL_INVENTORY, environment=BUCKET, show=True)
             for name in ("offsite", "graph_failover", "power_faults")
@@ -221,6 +231,25 @@ SUITES = {
         HOSTS,
         [REMOVE_LAB],
         lambda: with_environment({"SIZE": "full", "LAB_MORE_HOSTS": ""}, program("airgap")),
+    ),
+    "volumes": Suite(
+        "Four hosts: GlusterFS through locks, a partition, killed hosts, lost disks, a new member and a new CA",
+        ("roles/glusterfs", "plugins/*glusterfs*", "plugins/module_utils/volumes/members.py", "tests/e2e/volumes.py"),
+        [],
+        lambda: [pytest("the replicated file system", "-sx", "tests/e2e/volumes.py", show=True)],
+    ),
+    "web": Suite(
+        "Loopback: Wagtail, JupyterLab and Streamlit in Chromium, and an MCP server, behind the edge",
+        ("roles/haproxy", "roles/fabio", "roles/envoy_gateway", "plugins/module_utils/gateway", "tests/e2e/*web*"),
+        LOOPBACK,
+        lambda: [stages.loopback_tests("web", "tests/e2e/application_web.py")],
+        (*dependencies.SERVERS, "chromium"),
+    ),
+    "addresses": Suite(
+        "One emulated machine: Swarm's virtual IP addresses behind nginx, through a release and a crash",
+        ("plugins/module_utils/swarm", "plugins/*application_network*", "tests/e2e/application_addresses.py"),
+        [],
+        lambda: [pytest("stable service addresses", "-s", "tests/e2e/application_addresses.py", show=True)],
     ),
     "vm": Suite(
         "One emulated machine: kernel settings, time, AppArmor, the firewall, the watchdog, a reboot and a power cut",

@@ -10,6 +10,8 @@ applications:
     routes:
       planner: {authentication: own}
   - name: blog
+    replicate_volumes: true
+    volumes: {uploads: {}}
     allow: {controller_paths: ["{{ lab_directory }}/small/files"]}
     services:
       api:
@@ -17,7 +19,7 @@ applications:
         command: python /srv/api.py
         environment: {DATABASE_URL: "postgresql://acme:example-only@postgres/acme"}
         ports: [8080]
-        volumes: ["../files/applications/api:/srv:ro"]
+        volumes: ["../files/applications/api:/srv:ro", "uploads:/var/tmp"]
       postgres:
         image: postgres:16
         environment: {POSTGRES_USER: acme, POSTGRES_PASSWORD: example-only}

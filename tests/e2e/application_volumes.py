@@ -1,0 +1,77 @@
+"""A local volume becomes a replicated one on the three-host lab. The tests run in order, and only when the file is named."""
+
+from __future__ import annotations
+
+from tests.e2e.application_operations import IMAGE, set_application
+from tests.e2e.ledger import eventually
+from tests.e2e.test_applications import containers
+from tests.e2e.under_load import LAB, play
+from tests.tools.e2e import captured
+
+PROJECT = LAB.project / "files/folders"
+SERVICES = ("applications.yml", "--tags=application_services")
+IDLE = {"image": IMAGE, "entrypoint": ["sleep", "infinity"], "init": True, "healthcheck": {"disable": True}}
+LOCAL = {"name": "folders", "compose_file": "files/folders/compose.yml", "services": {"writer": IDLE}}
+REPLICATED = {
+    **LOCAL,
+    "replicate_volumes": True,
+    "services": {
+        "writer": {**IDLE, "volumes": ["./data:/data"]},
+        "reader": {**IDLE, "volumes": ["./data/documents:/documents:ro"], "deploy": {"mode": "global"}},
+    },
+}
+
+
+def run(platform, service: str, command: str) -> list[str]:
+    found = containers(platform, f"folders_{service}")
+    return [node.run(f"docker exec {container} sh -ec '{command}'", check=False) for node, container in found]
+
+
+def test_a_volume_moves_only_on_request(platform):
+    (PROJECT / "data/documents").mkdir(parents=True, exist_ok=True)
+    (PROJECT / "data/documents/first").write_text("seed\n")
+    (PROJECT / "compose.yml").write_text("{services: {writer: {volumes: ['notes:/var/tmp']}}, volumes: {notes: {}}}")
+    set_application(LOCAL)
+    play("applications.yml")
+    read = "cat /var/tmp/note; stat -c %u:%a /var/tmp /var/tmp/note"
+    before = run(platform, "writer", f"echo kept > /var/tmp/note; {read}")
+    assert "kept" in before[0]
+    set_application(REPLICATED)
+    rejected = captured(*SERVICES)
+    assert rejected.returncode and "move_volumes=folders" in rejected.stdout
+    play("applications.yml", "-e", "move_volumes=folders")
+    assert run(platform, "writer", read) == before
+    assert "volume.sutazai" not in platform.group("swarm_managers")[0].run("docker service inspect folders_writer")
+
+
+def test_a_nested_folder_has_the_same_files_on_every_host(platform):
+    run(platform, "writer", "echo more >> /data/documents/first")
+    assert run(platform, "reader", "cat /documents/first") == ["seed\nmore\n"] * 3
+
+
+def test_no_task_runs_on_a_host_without_the_mount(platform):
+    node = platform.group("agents")[0]
+    node.run("systemctl stop sutazai-volumes")
+    try:
+        tasks = "docker service ps --no-trunc folders_reader"
+        eventually(lambda: "no such file or directory" in node.run(tasks), "a task that fails to start")
+        assert node.name not in [each.name for each, _container in containers(platform, "folders_reader")]
+        assert node.run("ls -A /srv/sutazai-volumes") == ""
+    finally:
+        node.run("systemctl start sutazai-volumes")
+    eventually(lambda: run(platform, "reader", "cat /documents/first") == ["seed\nmore\n"] * 3, "all readers")
+
+
+def test_a_restore_returns_the_replicated_files(platform):
+    options = ("-e", "application=folders backup_component=applications restore_component=applications")
+    play("backup.yml", *options)
+    assert run(platform, "writer", "rm /var/tmp/note; echo wrong | tee /data/documents/later") == ["wrong\n"]
+    play("restore.yml", *options, "-e", "restore_replace_data=true")
+    assert run(platform, "writer", "cat /var/tmp/note") == ["kept\n"]
+    assert run(platform, "reader", "cat /documents/*") == ["seed\nmore\n"] * 3
+
+
+def test_delete_data_deletes_the_replicated_files(platform):
+    set_application({"name": "folders", "state": "absent", "delete_data": True})
+    play("applications.yml")
+    assert "folders" not in platform.group("agents")[0].run("ls /srv/sutazai-volumes")
