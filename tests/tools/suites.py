@@ -242,7 +242,7 @@ SUITES = {
         "Loopback: Wagtail, JupyterLab and Streamlit in Chromium, and an MCP server, behind the edge",
         ("roles/haproxy", "roles/fabio", "roles/envoy_gateway", "plugins/module_utils/gateway", "tests/e2e/*web*"),
         LOOPBACK,
-        lambda: [stages.loopback_tests("web", "tests/e2e/application_web.py")],
+        lambda: [pytest("web applications", "-s", "tests/e2e/application_web.py", environment=servers(), show=True)],
         (*dependencies.SERVERS, "chromium"),
     ),
     "addresses": Suite(
