@@ -101,6 +101,7 @@
     __applications_wanted: "{{ 'applications' not in (restore_skip | default('')).split(',') }}"
 - name: Install the rest of the platform and start the applications
   ansible.builtin.import_playbook: site.yml
+  vars: *everything
 - name: Repeat the list at the end of the output
   ansible.builtin.import_playbook: parts/offsite/report.yml
   vars: {__heading: The platform is rebuilt.}

@@ -39,7 +39,7 @@
         application_backups_restore_without: "{{ restore_without | default('postgresql' if 'offsite_fetched_postgresql' in groups else '') }}"
         __application_backups_may_skip: "{{ application is undefined }}"
         application_backups_restore_host: "{{ restore_host | default('') }}"
-        application_backups_restore_replace_data: true
+        application_backups_restore_replace_data: "{{ restore_replace_data | default(false) }}"
         application_backups_restore_accept_data_loss: "{{ application is defined and restore_accept_data_loss | default(false) | bool }}"
 
     - name: Allow the takeover of the applications' repositories in the bucket
