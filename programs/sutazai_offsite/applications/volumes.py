@@ -34,7 +34,10 @@ class Volume(Part):
     def stage(self, download: Download) -> None:
         _live, staging = self.places()
         download(staging).rename(staging / "new")
-        run("sync", "--file-system", staging)
+        self.flush(staging)
+
+    def flush(self, directory: Path) -> None:
+        run("sync", "--file-system", directory)
 
     def set_aside(self) -> None:
         """Keeps an old copy on a volume's new node, because that copy is in no backup."""
@@ -49,7 +52,7 @@ class Volume(Part):
         if live.exists():
             live.rename(staging / "old")
         (staging / "new").rename(live)
-        run("sync", "--file-system", live)
+        run("sync", live.parent)
 
     def clean(self) -> None:
         if path := self.locate():
@@ -78,10 +81,14 @@ class ReplicatedVolume(Volume):
     def is_here(self) -> bool:
         return swarm.this_node(self.settings).is_leader
 
+    def flush(self, directory: Path) -> None:
+        """FUSE does not pass syncfs on."""
+        run("find", directory, "-type", "f,d", "-exec", "sync", "{}", "+")
+
     def locate(self, create: bool = False) -> Path:
         path = Path(self.options["path"])
         if not os.path.ismount(path.parents[1]):
             raise Problem(f"{path.parents[1]} is not mounted. Check `systemctl status sutazai-volumes`.")
         if create:
-            path.parent.mkdir(exist_ok=True)
+            path.parent.mkdir(mode=0o700, exist_ok=True)
         return path
