@@ -10,7 +10,16 @@ releases:
         Before you upgrade, follow the steps for your installed release under "Upgrade notes" in ``docs/operate/upgrades.md``.
       major_changes:
         - The defaults are Consul 1.22.7, Envoy 1.38.3 for sidecars, Ollama 0.24.0 and Kong 3.9.3. Consul cannot be downgraded.
+        - With the group ``volumes`` and ``replicate_volumes``, an application's volumes and data folders survive the loss of a host.
+        - Each application's databases, Redis and volumes are backed up daily, and can be restored without touching other applications.
+        - Routes have host names, ACME certificates, session affinity, a browser login, a body limit and an option to keep the prefix.
+        - The playbooks ``application_release``, ``application_rollback`` and ``application_exec`` work on one application.
       minor_changes:
+        - An application can have several PostgreSQL databases. ``examples/durable_jobs`` runs durable jobs with DBOS and ``SUTAZAI_SLOT``.
+        - New services get stable addresses where the kernels have IPVS. ``pull_policy`` and ``restart`` in ``depends_on`` apply.
+        - A failed deployment prints the container's last lines and the health check's output. Unused images are deleted.
+        - Preflight suggests an application's settings as one block, and reports changes of meaning and the combined demand on the hosts.
+        - Preflight rejects impossible ports, percentages, durations and sizes.
         - Preflight evaluates the roles' rules, the firewall's settings and applications' Redis options before any change.
         - The playbook ``site`` gathers facts once and starts fewer modules. Health checks and off-site uploads use less CPU time.
         - Models and other large files that barely shrink are uploaded without SSH compression, unless you set ``ssh_args``.

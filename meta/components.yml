@@ -477,7 +477,7 @@ components:
         packages: ["redis*"]
         drain_steps: {drain: 70}
 
-  - name: volumes
+  - name: glusterfs
     title: Replicated volumes
     groups: [volumes, swarm_managers, agents]
     alone: true

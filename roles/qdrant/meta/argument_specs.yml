@@ -4,7 +4,7 @@ argument_specs:
     short_description: Install a Qdrant cluster node
     description:
       - >-
-        Installs the Qdrant vector database for your own applications. Agent memory uses the C(chroma) role instead. Clients connect to
+        Installs the Qdrant vector database for your own applications. Agent memory does not use it. Clients connect to
         C(https://qdrant.service.consul:6333) and send the password in the C(api-key) header.
       - A cluster of three or more nodes tolerates the loss of one node. Each shard is stored on O(main:qdrant_replicas) nodes. A collection's shard
         count cannot be changed later, so create as many shards as the largest number of nodes that you expect.

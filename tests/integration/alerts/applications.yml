@@ -75,3 +75,25 @@ tests:
             exp_annotations:
               summary: The service app-shop-api has had fewer replicas than desired for 10 minutes.
               runbook: docs/alerts.md#applicationreplicasmissing
+  - name: a short self-heal is silent, and a lost mount and a lasting backlog are reported
+    interval: 1m
+    input_series:
+      - {series: 'sutazai_volumes_connected_copies{host="a"}', values: 2x4 3x14 0x20}
+      - {series: 'sutazai_volumes_unhealed_files{host="b"}', values: 9x8 0x10 5x20}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: VolumesUnavailable}
+      - {eval_time: 30m, alertname: VolumesDegraded}
+      - eval_time: 25m
+        alertname: VolumesUnavailable
+        exp_alerts:
+          - exp_labels: {severity: critical, host: a}
+            exp_annotations:
+              summary: a cannot use the replicated volumes.
+              runbook: docs/alerts.md#volumesunavailable
+      - eval_time: 37m
+        alertname: VolumesDegraded
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: A copy of the replicated volumes has been down or incomplete for 15 minutes.
+              runbook: docs/alerts.md#volumesdegraded

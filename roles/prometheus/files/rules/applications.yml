@@ -25,3 +25,17 @@ groups:
         annotations:
           summary: The service {{ $labels.service }} has had fewer replicas than desired for 10 minutes.
           runbook: docs/alerts.md#applicationreplicasmissing
+      - alert: VolumesUnavailable
+        expr: max by (host) (sutazai_volumes_connected_copies) < 2
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.host }} cannot use the replicated volumes."
+          runbook: docs/alerts.md#volumesunavailable
+      - alert: VolumesDegraded
+        expr: count(sutazai_volumes_connected_copies == 2 or sutazai_volumes_unhealed_files > 0)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A copy of the replicated volumes has been down or incomplete for 15 minutes.
+          runbook: docs/alerts.md#volumesdegraded
