@@ -268,7 +268,9 @@ def test_several_databases_are_initialized_served_confined_and_deleted(server: S
             query(server, "app_many", "app4_many_flows", "SELECT 1")
 
     assert not apply(server, "app_many", connection_limit=3)["changed"]  # unlisted databases stay
-    assert len(apply(server, "app_many", state="absent")["changes"]) == 6
+    with connect(server.login()) as connection:
+        connection.execute("CREATE DATABASE restore_0123456789abcdef_old OWNER app_many")
+    assert len(apply(server, "app_many", state="absent")["changes"]) == 7
     names = query(server, "postgres", "postgres", "SELECT datname FROM pg_database UNION SELECT rolname FROM pg_roles")
     assert [name for (name,) in names if "many" in name] == []
 
