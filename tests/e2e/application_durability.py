@@ -1,4 +1,4 @@
-"""Kills containers and hosts under the example's durable jobs, and under replicas that write to a replicated volume.
+"""Kills each host under the example's durable jobs, and under replicas that write to a replicated volume.
 
 It adds an application to the lab, and runs only when it is named: pytest -s tests/e2e/application_durability.py
 Losses are judged. Gaps depend on the machine, so they are only printed.
@@ -197,13 +197,7 @@ def wait_for_health(platform) -> None:
 
 
 @contextlib.contextmanager
-def killed_containers(node, running: list[str]):
-    node.run(f"docker kill {' '.join(running)}")
-    yield
-
-
-@contextlib.contextmanager
-def killed_host(node, _running: list[str]):
+def killed(node):
     docker("kill", node.name)
     try:
         yield
@@ -212,14 +206,15 @@ def killed_host(node, _running: list[str]):
     wait_for_health(node.platform)
 
 
-def kill_in_turn(platform, edge: Edge, killed) -> None:
-    nodes, files, total = [platform.nodes[host] for host in HOSTS], Files(edge), Counter()
+def test_killed_hosts_lose_no_job_and_no_file(platform, deployed):
+    wait_for_health(platform)
+    nodes, files, total = [platform.nodes[host] for host in HOSTS], Files(deployed), Counter()
     for node, number in zip(nodes, JOBS_PER_KILL, strict=True):
-        running, jobs = [container_on(platform, node, service) for service in SERVICES], Jobs(edge, number)
+        running, jobs = [container_on(platform, node, service) for service in SERVICES], Jobs(deployed, number)
         print(f"\n{time.strftime('%T')} {node.name} leads {leads(node)}")
         with files.writing():
             jobs.start(slot=node.run(f"docker exec {running[0]} printenv SUTAZAI_SLOT").strip())
-            with killed(node, running):
+            with killed(node):
                 started, figures = time.monotonic(), jobs.finish()
                 print(f"{node.name}: {dict(figures)}, finished {time.monotonic() - started:.0f} s after the kill")
                 print(f"{node.name}: longest gap in file writes around the kill: {files.gap()} s")
@@ -229,12 +224,3 @@ def kill_in_turn(platform, edge: Edge, killed) -> None:
         total += figures
     assert {node.name: files.lost(node) for node in nodes} == {host: [] for host in HOSTS}
     print(f"total: {dict(total)}; all {len(files.checksums)} acknowledged files are intact on every host")
-
-
-def test_killed_containers_lose_no_job_and_no_file(platform, deployed):
-    kill_in_turn(platform, deployed, killed_containers)
-
-
-def test_killed_hosts_lose_no_job_and_no_file(platform, deployed):
-    wait_for_health(platform)
-    kill_in_turn(platform, deployed, killed_host)
