@@ -43,7 +43,9 @@ def copy_problems(summary: str) -> list[str]:
     for address, status, counts in bricks:
         numbers = dict(re.findall(r"(entries|split-brain): (\d+)", counts))
         if status != "Connected" or len(numbers) != 2:
-            problems.append(f"The copy on {address} is down ({status}). Check sutazai-volumes-brick.service there.")
+            problems.append(
+                f"The copy on {address} is down ({status}). Check sutazai-volumes-brick there, or run site."
+            )
         elif numbers["split-brain"] != "0":
             problems.append(f"{address} has files in split-brain. List them with `sutazai-volumes heal`.")
         elif numbers["entries"] != "0":
