@@ -1,6 +1,17 @@
 ---
 # Deploys the services in the variable `applications`, with their stores, networks and proxies. Does nothing without that variable.
 # The edge's routes come from gateway.yml. See docs/run/deploy.md.
+- name: Check the playbook's arguments
+  hosts: "{{ 'all' if application is defined else [] }}"
+  gather_facts: false
+  any_errors_fatal: true
+  tags: [always]
+  tasks:
+    - name: Fail if the run names one application
+      ansible.builtin.fail:
+        msg: Nothing was changed, because this playbook deploys all applications. For one application, run sutazai.platform.application_release.
+      run_once: true
+
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
 
