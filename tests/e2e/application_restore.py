@@ -30,12 +30,15 @@ def write_shop(platform, edge, text: str):
 
 def test_one_application_returns_to_its_backup_while_another_loses_nothing(platform, edge):
     first, stop, written = uuid.uuid4().hex, threading.Event(), set()
-    blog = containers(platform, "blog_api")
+    blog, failed = containers(platform, "blog_api"), []
 
     def keep_writing() -> None:
         while not stop.wait(0.5):
-            write(edge, "blog", text := uuid.uuid4().hex)
-            written.add(text)
+            try:
+                write(edge, "blog", text := uuid.uuid4().hex)
+                written.add(text)
+            except AssertionError as error:
+                failed.append(f"{time.strftime('%X')} {error}")
 
     with ThreadPoolExecutor() as pool:
         writer = pool.submit(keep_writing)
@@ -53,7 +56,10 @@ def test_one_application_returns_to_its_backup_while_another_loses_nothing(platf
     writer.result()
     assert written and all(written <= seen for seen in write(edge, "blog", first))
     assert containers(platform, "blog_api") == blog
-    print(f"The restore took {seconds:.0f} s. blog kept all {len(written)} writes to each store, and none failed.")
+    print(
+        f"The restore took {seconds:.0f} s. blog kept all {len(written)} writes to each store, and {len(failed)} failed."
+    )
+    assert failed == []
 
 
 def test_a_volume_without_a_node_returns_from_the_bucket_on_another(platform, edge):
