@@ -25,5 +25,3 @@
 - name: Start the ACME renewal timer
   sutazai.platform.clustered_service:
     name: sutazai-acme.timer
-    restart_paths: ["{{ __haproxy_acme_unit }}.timer"]
-    on_stale: restart
