@@ -40,7 +40,8 @@ URL = f"http://{vm.ADDRESS}:$(docker port {PROXY} 80 | head -1 | cut -d: -f2)/"
 
 class Node(Guest):
     def planned(self, release: str) -> dict[str, Any]:
-        entry = {"name": "web", "services": nginx_application.services({"image": "web:1"}, release)}
+        entry: dict[str, Any] = {"name": "web", "services": nginx_application.services({"image": "web:1"}, release)}
+        entry["services"]["api"]["healthcheck"]["interval"] = "60s"  # each check is expensive under emulation
         (application,), problems = plan.build(
             [entry], plan.Platform(self.directory, None, plan.DEFAULT_SUBNET, {"agents": True})
         )

@@ -228,3 +228,7 @@ def test_no_fact_of_a_playbook_is_called_like_a_secret():
     found = {fact for path in plays for fact in facts_of(yaml.load(path.read_text(), yaml.CSafeLoader))}
     assert found
     assert not {fact for fact in found if is_secret_name(fact)}
+
+
+def test_a_short_secret_does_not_damage_a_longer_word():
+    assert Redactor(["local"]).text("localhost -plocal local.") == "localhost -p[redacted] [redacted]."
