@@ -293,7 +293,7 @@ def test_the_timer_takes_a_pending_backup_once(shop, monkeypatch):
     assert [each.time[6:11] for each in local.backups()] == ["01T05", "02T00", "03T00"]
     module("upkeep").expire(shop.settings)
     assert [each.time[6:11] for each in local.backups()] == ["02T00", "03T00"]
-    assert os.listdir(shop.root / "newest") == ["shop.19700103T000000Z"]
+    assert os.listdir(shop.root / "newest") == ["shop.at-19700103T000000Z.backup"]
     assert "no complete backup" in module("upkeep").ages(shop.settings)["problems"][0]
 
 

@@ -18,7 +18,8 @@ def publish(settings: Settings, found: list[catalog.Backup]) -> None:
     """The role exporter reads the time of each application's newest backup from these files' names."""
     directory = Path(settings["directory"], "newest")
     directory.mkdir(exist_ok=True)
-    names = {f"{name}.{each.time}" for name in settings["applications"] if (each := catalog.newest(found, name))}
+    latest = [catalog.newest(found, name) for name in settings["applications"]]
+    names = {f"{each.application}.at-{each.time}.backup" for each in latest if each}
     for name in names:
         (directory / name).touch()
     for name in set(os.listdir(directory)) - names:

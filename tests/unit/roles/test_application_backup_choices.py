@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import importlib
 import json
+import runpy
 import sys
 from unittest.mock import Mock
 
@@ -93,3 +94,10 @@ def test_a_volume_moves_only_from_a_node_that_is_down(restoring, monkeypatch):
 def test_the_role_offsite_finds_the_settings():
     directory = Role("offsite", {}).variables["__offsite_known"]["applications"]["directory"]
     assert directory == Role("application_backups", {}).value("__application_backups_etc")
+
+
+def test_the_exporter_reports_the_time_of_the_backup(restoring, tmp_path):
+    upkeep = importlib.import_module("sutazai_offsite.applications.upkeep")
+    upkeep.publish({"directory": tmp_path, "applications": ["shop"]}, restoring.catalog.backups(json.dumps(saved(2))))
+    (marker,) = tmp_path.glob("newest/shop.*")
+    assert runpy.run_path(str(ROLES / "exporter/files/host_metrics.py"))["backup_time"](str(marker)) == 86400
