@@ -14,7 +14,7 @@ PLAYBOOKS = CHECKOUT / "playbooks"
 #: Each heading has the patterns of its playbooks. The first match counts.
 TASKS = {
     "[Install](start/install.md)": "new_inventory preflight site smoke_test bundle",
-    "[Run applications](run/deploy.md)": "applications application_logs usage",
+    "[Run applications](run/deploy.md)": "applications application_release application_rollback application_exec application_logs usage",
     "[Check and monitor](operate/monitoring.md)": "status drift export silence test_alert failover_test",
     "[Maintain](operate/changes.md)": "rolling_* drain_host rotate_secrets",
     "[Scale and replace](operate/scaling.md)": "scale scale_* replace_host move_memory",

@@ -2,7 +2,7 @@
 rules:
   - holds: "{{ glusterfs_members | unique | length == 3 }}"
     otherwise: glusterfs_members must have exactly 3 hosts, but is {{ glusterfs_members | join(', ') }}. Correct the group volumes.
-  - holds: "{{ glusterfs_data_directory is match('(/[A-Za-z0-9_][A-Za-z0-9_.-]*){2,}$') and glusterfs_data_directory is not match('/srv/sutazai-volumes(/|$)') }}"
+  - holds: "{{ glusterfs_data_directory is match('(?!/srv/sutazai-volumes(/|$))(/[A-Za-z0-9_][A-Za-z0-9_.-]*){2,}$') }}"
     otherwise: >-
       glusterfs_data_directory must be a directory of its own outside /srv/sutazai-volumes, such as /data/volumes, but is {{ glusterfs_data_directory }}.
       Use only letters, digits, dots, hyphens and underscores.

@@ -14,18 +14,18 @@ __glusterfs_health: "{{ __glusterfs_program }} health --wait {{ glusterfs_wait_s
 __glusterfs_client_files:
   - {path: "{{ __glusterfs_directory }}", state: directory, mode: "0755"}
   - {path: "{{ __glusterfs_program }}", content: "{{ lookup('ansible.builtin.file', 'sutazai_volumes.py') }}", mode: "0755"}
-  - {path: "{{ __glusterfs_directory }}/client.vol", content: "{{ lookup('ansible.builtin.template', 'client.vol.j2') }}"}
+  - {path: "{{ __glusterfs_directory }}/client.vol", content: "{{ lookup('sutazai.platform.template', 'client.vol.j2') }}"}
   - path: /etc/systemd/system/sutazai-volumes.service
-    content: "{{ lookup('ansible.builtin.template', 'daemon.service.j2', template_vars={'daemon': 'client'}) }}"
-  - {path: /etc/systemd/system/sutazai-volumes-metrics.service, content: "{{ lookup('ansible.builtin.template', 'metrics.service.j2') }}"}
-  - {path: /etc/systemd/system/sutazai-volumes-metrics.timer, content: "{{ lookup('ansible.builtin.template', 'metrics.timer.j2') }}"}
+    content: "{{ lookup('sutazai.platform.template', 'daemon.service.j2', template_vars={'daemon': 'client'}) }}"
+  - {path: /etc/systemd/system/sutazai-volumes-metrics.service, content: "{{ lookup('sutazai.platform.template', 'metrics.service.j2') }}"}
+  - {path: /etc/systemd/system/sutazai-volumes-metrics.timer, content: "{{ lookup('sutazai.platform.template', 'metrics.timer.j2') }}"}
 __glusterfs_member_files:
-  - {path: "{{ __glusterfs_directory }}/brick.vol", content: "{{ lookup('ansible.builtin.template', 'brick.vol.j2') }}"}
-  - {path: "{{ __glusterfs_directory }}/heal.vol", content: "{{ lookup('ansible.builtin.template', 'client.vol.j2', template_vars={'heals': true}) }}"}
+  - {path: "{{ __glusterfs_directory }}/brick.vol", content: "{{ lookup('sutazai.platform.template', 'brick.vol.j2') }}"}
+  - {path: "{{ __glusterfs_directory }}/heal.vol", content: "{{ lookup('sutazai.platform.template', 'client.vol.j2', template_vars={'heals': true}) }}"}
   - path: /etc/systemd/system/sutazai-volumes-brick.service
-    content: "{{ lookup('ansible.builtin.template', 'daemon.service.j2', template_vars={'daemon': 'brick'}) }}"
+    content: "{{ lookup('sutazai.platform.template', 'daemon.service.j2', template_vars={'daemon': 'brick'}) }}"
   - path: /etc/systemd/system/sutazai-volumes-heal.service
-    content: "{{ lookup('ansible.builtin.template', 'daemon.service.j2', template_vars={'daemon': 'heal'}) }}"
+    content: "{{ lookup('sutazai.platform.template', 'daemon.service.j2', template_vars={'daemon': 'heal'}) }}"
 
 # A restart of the mount would kill its containers, so a change of its unit waits for the next reboot.
 __glusterfs_client_units:

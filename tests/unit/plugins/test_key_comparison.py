@@ -120,7 +120,9 @@ def test_a_key_file_is_compared_with_what_the_roles_deploy(tmp_path, role, templ
     plan = {"name": "my-shop", "stores": {kind: {**store, "user": user} for kind, user in users.items()}}
     stores = with_passwords(plan, KEY)["stores"]
     lines = (ROLES / role / f"templates/{template}.j2").read_text().splitlines()
-    line = re.sub(r"\{\{ (application_|rights|client_name|real_name).*?\}\}", "1", next(each for each in lines if marker in each))
+    line = re.sub(
+        r"\{\{ (application_|rights|client_name|real_name).*?\}\}", "1", next(each for each in lines if marker in each)
+    )
     given = {
         "stores": stores,
         "store": stores["postgresql"],

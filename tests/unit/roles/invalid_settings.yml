@@ -188,6 +188,17 @@ flower:
     - [{flower_rabbitmq_password: ""}, must not be empty]
     - [{flower_rabbitmq_nodes: []}, must not be empty]
     - [{flower_tasks_maximum: 0}, but is 0]
+glusterfs:
+  valid:
+    glusterfs_members: [a, b, c]
+  invalid:
+    - [{glusterfs_members: [a, b]}, exactly 3 hosts]
+    - [{glusterfs_data_directory: /srv/sutazai-volumes/x}, a directory of its own]
+    - [{glusterfs_data_directory: /data}, but is /data]
+    - [{glusterfs_ping_timeout_seconds: 1}, but is 1]
+    - [{glusterfs_reserve_percent: 0}, but is 0]
+  running:
+    - [{ansible_facts: {distribution_major_version: "12"}}, needs Debian 13]
 grafana:
   valid:
     grafana_admin_password: a-secret-of-20-bytes
@@ -211,6 +222,20 @@ guard:
     - [{guard_rules: [{path: /, port: 80, users: [ann]}]}, "users for web: ann."]
 haproxy:
   invalid:
+    - [{haproxy_acme_names: [api.example.com]}, haproxy_acme_directory_url is, haproxy_acme_email is]
+    - - haproxy_acme_names: ["*.example.com"]
+        haproxy_acme_directory_url: https://ca.example/dir
+        haproxy_acme_email: ops@example.com
+        haproxy_redirect_port: 0
+        groups: {consul_servers: []}
+      - without wildcards
+      - haproxy_redirect_port is 0
+      - through Consul
+    - - platform_edge_url: https://api.example.com
+        haproxy_routes: {}
+        applications: [{name: shop, routes: {ui: {hosts: [api.example.com], authentication: login}}}]
+      - a name of its own
+      - has no consumers
     - [{haproxy_members: [b]}, haproxy_members (b) must include a]
     - [{haproxy_gateways: []}, haproxy_gateways must not be empty]
     - [{haproxy_status_port: 443}, "443, 80, 443, 10000"]
