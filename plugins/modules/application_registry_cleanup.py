@@ -11,6 +11,7 @@ version_added: 0.3.0
 author: SutazAI platform team (@sutazai)
 description:
   - Deletes the built images that are older than a day and not in O(keep), and runs the registry's garbage collector.
+  - The first run lists the existing images in the file C(protected-images) of the registry's storage, and those images stay.
 options:
   names:
     description: Names of the applications.

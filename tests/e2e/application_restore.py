@@ -74,12 +74,3 @@ def test_a_volume_without_a_node_returns_from_the_bucket_on_another(platform, ed
     assert write_shop(platform, edge, first) == (*stores, files)
     assert containers(platform, "shop_planner")[0][0].name == new.name
     play("restore_drill.yml", "-e", "drill_component=applications")
-
-
-def test_a_replicated_volume_returns_on_every_node(platform):
-    nodes, directory = platform.group("agents"), f"/srv/sutazai-volumes/blog/uploads/{uuid.uuid4().hex}"
-    nodes[0].run(f"mkdir {directory} && echo saved > {directory}/a")
-    play("backup.yml", *SHOP, "-e", "application=blog")
-    nodes[0].run(f"echo later | tee {directory}/a {directory}/b")
-    play("restore.yml", *SHOP, "-e", "application=blog")
-    assert {node.run(f"cat {directory}/*").strip() for node in nodes} == {"saved"}

@@ -40,6 +40,7 @@ TABLE = (
         redis_sentinel:forms_once redis_sentinel:two_masters haproxy_role:TestWithConsumers pki_authority:another_passphrase
         rotate_secrets:former_tokens_stay rotate_secrets:broker_keeps offsite:expiry_keeps
         migration_vectors:fence_on_another_server migration:one_operator migration:changed_inputs
+        application_backups:missing_mount application_backups:both_credentials
         """,
     ),
     (

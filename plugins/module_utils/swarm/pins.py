@@ -119,7 +119,7 @@ def choose(
             places = ", ".join(f"{volume} on {hostname(node)}" for volume in group for node in held.get(volume, []))
             raise PinError(
                 f"Services of {application} need these volumes on one node: {places}. Move the data and the node labels "
-                f"{label(application)}* to one node, as docs/run/deploy.md describes."
+                f"{label(application)}* to one node, as docs/run/volumes.md describes."
             )
         if not ids:
             services = [service for service, volumes in users if set(volumes) & set(group)]
@@ -129,7 +129,7 @@ def choose(
                 raise PinError(
                     f"No active node meets the constraints of all services that use {', '.join(group)} and has "
                     f"{plan.cpus(reserved.nano_cpus)} and {plan.mebibytes(reserved.memory_bytes)} free for their "
-                    "reservations. Lower the reservations, add a larger node, or use an NFS volume."
+                    "reservations. Lower the reservations, add a larger node, or set replicate_volumes."
                 )
             best = min(
                 candidates,

@@ -45,7 +45,7 @@ def removal_problems(nodes: list[Node], leaving: list[Node]) -> list[str]:
         return ["Removing these hosts would leave no node that can run containers. Start or add a node first."]
     if held := [
         f"{node.hostname} holds the data of an application's volume. Move the volume or give it up, as "
-        f"docs/run/deploy.md describes, and then run `docker node update --label-rm {label} {node.id}`."
+        f"docs/run/volumes.md describes, and then run `docker node update --label-rm {label} {node.id}`."
         for node in leaving
         for label in sorted(node.labels)
         if node.state == "ready" and label.startswith(pins.PREFIX)

@@ -10,6 +10,12 @@
 # The current host is a, and the play's hosts are a and b.
 
 # Restores
+- file: roles/application_backups/tasks/restore.yml
+  safe: {application_backups_restore_from: "", application_backups_restore_replace_data: "true"}
+  stops: [{application_backups_restore_replace_data: "false"}, {application_backups_restore_from: yesterday}]
+- file: roles/glusterfs/tasks/preflight.yml
+  safe: {__glusterfs_layout: {problem: ""}}
+  stops: [{__glusterfs_layout: {problem: The disk is empty.}}]
 - file: playbooks/parts/offsite/validate.yml
   safe:
     platform_backup_bucket: https://s3.test/b
