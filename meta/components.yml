@@ -34,6 +34,7 @@
 #   memory_share       for a role that sizes itself from the host's memory (docs/start/planning.md). `setting`: its variable, in percent. `alone_percent`:
 #                      the default on a dedicated host. `weight_mb`: its weight on a shared host. `overhead`: real use divided by the setting.
 #                      `amount_is_limit`: memory_set_by is a cgroup limit, which includes the overhead
+#   auxiliary          true if a store that shares its host only with this role keeps the memory of a dedicated host
 #   memory_set_by      variables, ending in _bytes or _mb, whose sum sets the role's memory as an absolute amount
 #   cpus               CPUs that agents may not reserve
 #   ports              entries for preflight, the firewall and docs/ports.md, with these keys:
@@ -577,6 +578,7 @@ components:
       replacement: {site: The new repository starts empty}
     roles:
       application_backups:
+        auxiliary: true
         loads_ca: itself
         groups: [backup, swarm_managers, agents, postgresql, application_redis]
         only_if: applications

@@ -12,6 +12,9 @@
 - {tests: test_failover_fault, reason: control group for memory|no nft here|nft may not ask the kernel}
 - {tests: '\.unit\.roles\.', reason: there is no systemd-analyze}
 
+# Third-party files that are not in the repository.
+- {tests: test_application_company, reason: SUTAZAI_COMPANY_CHECKOUT is not set}
+
 # Cases that don't apply.
 - {tests: test_postgresql_partition, reason: "it takes a superuser|needs a server of our own|needs a directory on the server|isn't ours"}
 

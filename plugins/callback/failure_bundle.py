@@ -517,7 +517,9 @@ class CallbackModule(CallbackBase):
 
 def _names_its_cause(failure):
     """An application's failure quotes its build or container. The host's logs are about other components."""
-    of_application = re.search(r"/roles/applications/|/application_(exec|release|rollback)\.yml", failure["path"] or "")
+    of_application = re.search(
+        r"/roles/applications/|/application_(exec|release|rollback)\.yml", failure.get("path") or ""
+    )
     return bool(of_application) or lib.is_refusal(_message(failure["result"]))
 
 

@@ -25,6 +25,7 @@ def is_shared(role: str, groups: Sequence[str], engine: str = "") -> bool:
     return any(
         set(groups) & set(other.groups) - {"all"} and all(own.name != role for own in component.roles)
         for component, other in _roles(groups, engine)
+        if not other.auxiliary
     )
 
 

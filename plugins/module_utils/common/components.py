@@ -61,6 +61,7 @@ class Role:
     or_if: str = ""
     memory_mb: int | Mapping[str, int] = 0
     memory_share: MemoryShare | None = None
+    auxiliary: bool = False
     memory_set_by: tuple[str, ...] = ()
     cpus: float = 0
     ports: tuple[Ports, ...] = ()

@@ -155,8 +155,8 @@ def _one(character):
 
 
 def _literal(value: str) -> str:
-    """A placeholder such as the key `local` must not damage the word `localhost`."""
-    return re.escape(value) + ("(?![a-z])" if re.fullmatch("[a-z]{,8}", value) else "")
+    """The common placeholder key `local` must not damage the word `localhost`."""
+    return "local(?!host)" if value == "local" else re.escape(value)
 
 
 def redacted_file(text: str) -> str:

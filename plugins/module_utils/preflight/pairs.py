@@ -16,7 +16,12 @@ POSTGRESQL = {
     "platform_postgresql_port": (
         "the PostgreSQL port",
         "patroni_postgresql_port",
-        ("pgbouncer_postgresql_port", "pgbackrest_postgresql_port", "application_postgresql_server_port"),
+        (
+            "pgbouncer_postgresql_port",
+            "pgbackrest_postgresql_port",
+            "application_postgresql_server_port",
+            "application_backups_postgresql_port",
+        ),
     ),
     "platform_patroni_port": (
         "the Patroni port",
@@ -26,7 +31,12 @@ POSTGRESQL = {
     "platform_postgresql_superuser": (
         "the superuser",
         "patroni_superuser",
-        ("pgbouncer_postgresql_superuser", "pgbackrest_postgresql_superuser", "application_postgresql_superuser"),
+        (
+            "pgbouncer_postgresql_superuser",
+            "pgbackrest_postgresql_superuser",
+            "application_postgresql_superuser",
+            "application_backups_postgresql_superuser",
+        ),
     ),
     "platform_postgresql_data_directory": (
         "the data directory",

@@ -3,5 +3,7 @@
 - name: Install and mount the replicated file system
   hosts: volumes:swarm_managers:agents
   become: true
+  vars:
+    glusterfs_data_directory: /data/volumes
   roles:
     - sutazai.platform.glusterfs

@@ -35,8 +35,8 @@ def test_named_volumes_are_replicated_unless_they_must_stay_local(tmp_path):
     services:
       api:
         image: a
-        environment: {DB: "sqlite:////work/a"}
-        volumes: [work:/work, {type: volume, source: work, target: /in, volume: {subpath: ./a/b/}}]
+        environment: {DB: "sqlite:////files/a"}
+        volumes: [work:/files, {type: volume, source: work, target: /in, volume: {subpath: ./a/b/}}]
       db: {image: "example.com:5000/mariadb:11", volumes: [rows:/custom, dumps:/backups]}
       own: {image: a, volumes: [pages:/var/lib/postgresql/data, fast:/fast, nfs:/nfs]}
       reader: {image: a, volumes: [rows:/rows:ro]}
@@ -51,7 +51,7 @@ def test_named_volumes_are_replicated_unless_they_must_stay_local(tmp_path):
     }
     assert found["volumes"][-1]["directories"] == [{"path": "a/b", "seed": ""}]
     api, reader = by_name(found)["api"], by_name(found)["reader"]
-    assert devices(api) == {"/work": "work", "/in": "work/a/b"}
+    assert devices(api) == {"/files": "work", "/in": "work/a/b"}
     assert (api["pinned_volumes"], reader["pinned_volumes"]) == ([], ["shop_rows"])
     assert len({"shop_work", *(each["source"] for each in api["swarm"]["mounts"])}) == 3
     for phrase in ("database files of db", "api may keep SQLite", "because of local_volumes", "api can replace"):

@@ -102,8 +102,10 @@
   safe: {__here: [redis], backup: {time: x}, hostvars: {a: {}, b: {__offsite_fetch: {stdout: "{{ {'redis': backup} | to_json }}"}}}}
   stops: [{backup: null}]
 - file: playbooks/parts/restore/options.yml
-  safe: {restore_component: redis, groups: {redis: [a], postgresql: [a], backup: [b]}}
-  stops: [{groups: {redis: [c]}}, {restore_target_time: "2026-11-24"}, {restore_component: postgresql, restore_from: x}, {restore_component: kong}]
+  safe: {restore_component: redis, groups: {redis: [a], postgresql: [a], backup: [b]}, __names: [shop]}
+  stops: [{groups: {redis: [c]}}, {restore_target_time: "2026-11-24"}, {restore_component: postgresql, restore_from: x}, {restore_component: kong},
+          {application: shop}, {restore_component: applications, application: blog}, {restore_component: applications, application: shop, ansible_limit: a}]
+  continues: [{restore_component: applications, application: shop}]
 - file: roles/chroma/tasks/await_restore.yml
   safe: {__chroma_loss: {stat: {exists: true}}}
   runs: [Mark the shard]
@@ -326,8 +328,10 @@
   stops: [{__agent_pending: {differences: [TaskTemplate.ContainerSpec.Image]}}, {__agent_pending: {problems: [invalid]}}]
 - file: roles/haproxy/tasks/preflight.yml
   safe: {__haproxy_certificate_file: {stat: {exists: true}}, __haproxy_key: {public_key_fingerprints: {sha256: x}},
-         __haproxy_certificate: {valid_at: {now: true}, public_key_fingerprints: {sha256: x}}}
-  stops: [{__haproxy_certificate: {valid_at: {now: false}}}, {__haproxy_key: {public_key_fingerprints: {sha256: other}}}]
+         __haproxy_certificate: {valid_at: {now: true}, public_key_fingerprints: {sha256: x}},
+         __haproxy_applications: {hosts: {platform: [a.example], own: []}}, __haproxy_covered: {stdout: does match certificate, results: []}}
+  stops: [{__haproxy_certificate: {valid_at: {now: false}}}, {__haproxy_key: {public_key_fingerprints: {sha256: other}}},
+          {__haproxy_covered: {stdout: ""}}, {__haproxy_covered: {results: [{stdout: does NOT match certificate, item: [a.example, host.crt]}]}}]
 - file: roles/firewall/tasks/others.yml
   safe: {__firewall_asked: {results: [{missing: []}, {unreachable: true}]}}
   stops: [{__firewall_asked: {results: [{missing: [a]}]}}]

@@ -33,7 +33,11 @@ def names(entry, host, groups=None, chosen=""):
     ("entry", "host", "roles"),
     [
         ("verify", "client-1", ["base", "pki", "firewall", "consul"]),
-        ("verify", "pg-1", ["base", "pki", "firewall", "consul", "patroni", "pgbouncer", "pgbackrest"]),
+        (
+            "verify",
+            "pg-1",
+            ["base", "pki", "firewall", "consul", "patroni", "pgbouncer", "pgbackrest", "application_backups"],
+        ),
         ("rotate_token", "a-1", ["registrar", "autoscaler"]),
         ("export", "c-1", ["consul"]),
         ("export", "client-1", []),  # a client of Consul has no state of its own
@@ -66,7 +70,7 @@ def test_the_first_role_speaks_and_only_where_the_component_is():
     assert spoken == {
         "c-1": ["firewall", "consul"],
         "pg-1": ["firewall", "patroni"],
-        "backup-1": ["firewall"],
+        "backup-1": ["firewall", "application_backups"],
         "gw-1": ["firewall", "kong"],
         "m-1": ["firewall", "swarm", "agent", *applications, "autoscaler"],
         "a-1": ["firewall", "swarm", "agent", *applications, "celery", "autoscaler"],

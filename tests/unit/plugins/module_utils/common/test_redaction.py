@@ -230,5 +230,5 @@ def test_no_fact_of_a_playbook_is_called_like_a_secret():
     assert not {fact for fact in found if is_secret_name(fact)}
 
 
-def test_a_short_secret_does_not_damage_a_longer_word():
+def test_the_placeholder_local_does_not_damage_localhost():
     assert Redactor(["local"]).text("localhost -plocal local.") == "localhost -p[redacted] [redacted]."

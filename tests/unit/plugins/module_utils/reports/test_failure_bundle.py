@@ -27,7 +27,13 @@ Nov 24 02:00:02 redis-1 systemd[1]: redis-server.service: Failed with result 'ex
 """
 
 
-APPLICATION_ROLES = ("application_network", "application_proxy", "application_postgresql")
+APPLICATION_ROLES = (
+    "glusterfs",
+    "application_network",
+    "application_proxy",
+    "application_postgresql",
+    "application_backups",
+)
 
 
 @pytest.mark.parametrize(
