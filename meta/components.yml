@@ -500,6 +500,7 @@ components:
         units: [sutazai-volumes-brick, sutazai-volumes-heal, sutazai-volumes, sutazai-volumes-metrics]
         packages: ["glusterfs*"]
         ask: [sutazai-volumes health]
+        after_reboot: health
         drain_steps: {drain: 55}
 
   - name: application_network

@@ -26,7 +26,7 @@ REPLICATE = {"replicate_volumes": True}
 NOTES = {
     **dict.fromkeys(FROM_VAULT, "define these values in the vault"),
     "unset_variables": "SECURITY: a password without a value becomes empty",
-    "replicate_volumes": "volumes that are already deployed must be moved; see docs/run/deploy.md",
+    "replicate_volumes": "volumes that are already deployed must be moved; see docs/run/volumes.md",
     "exclude": "DROPS these services",
     "ignore": "DROPS these keys and mounts",
     "stores": "none runs one container, without failover",

@@ -104,6 +104,7 @@ def test_rebuild(platform: Platform, monkeypatch: pytest.MonkeyPatch) -> None:
     first.run(f"{CONSUL_KV} put {proof} 1", platform.secret("platform_consul_management_token"))
     first.run(f"rabbitmqctl --quiet add_vhost {proof}")
     on_master(platform, f"set {proof} 1")
+    application_data(platform, f"saved{proof}")
     play("backup.yml")
     # These rows are only in the WAL.
     application_data(platform, proof)
@@ -158,4 +159,4 @@ def test_the_rebuild_restored_the_earlier_data(platform: Platform) -> None:
     status, body = ledger.edge.request("POST", "/v1/tasks", task)  # with the API key from before the loss
     assert status in (200, 202), body
     for store, seen in application_data(platform, "later").items():
-        assert proof in seen or store.endswith("/redis_client"), store  # the bucket lacks the applications' Redis
+        assert (f"saved{proof}" if store.endswith("/redis_client") else proof) in seen, store

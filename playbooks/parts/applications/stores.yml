@@ -21,7 +21,7 @@
       tags: always
     - name: Group the hosts that mount replicated volumes
       ansible.builtin.group_by:
-        key: applications_on_volumes
+        key: glusterfs_hosts
       when: groups['volumes'] | default([]) | length > 0 and group_names | intersect(['volumes', 'swarm_managers', 'agents']) | length > 0
       changed_when: false # a group in memory
       tags: always
@@ -41,7 +41,7 @@
 
 - name: Deploy the replicated file system
   ansible.builtin.import_playbook: ../converge.yml
-  vars: {converge_role: glusterfs, converge_layer: applications, converge_group: applications_on_volumes}
+  vars: {converge_role: glusterfs, converge_layer: applications, converge_group: glusterfs_hosts}
 
 - name: Deploy the applications' Redis servers
   ansible.builtin.import_playbook: ../converge.yml

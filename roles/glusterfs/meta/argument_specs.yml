@@ -56,6 +56,9 @@ argument_specs:
   drain:
     short_description: Stop this host's brick, if all copies are complete
     options: *options
+  health:
+    short_description: Wait until all copies are complete, for up to glusterfs_heal_seconds
+    options: *options
   restart:
     short_description: Restart this host's brick, and wait until it has caught up
     options: *options

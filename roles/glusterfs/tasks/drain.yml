@@ -8,7 +8,7 @@
       register: __glusterfs_brick
 
     - name: Check that GlusterFS can spare this brick
-      ansible.builtin.include_tasks: complete.yml
+      ansible.builtin.include_tasks: health.yml
       when: __glusterfs_brick.status.ActiveState == 'active'
 
     - name: Stop the GlusterFS brick

@@ -8,4 +8,4 @@
   when: __glusterfs_is_member
 
 - name: Wait until the GlusterFS brick has caught up
-  ansible.builtin.import_tasks: complete.yml
+  ansible.builtin.import_tasks: health.yml

@@ -6,5 +6,5 @@
   register: __glusterfs_service
 
 - name: Wait until the new GlusterFS brick has all files
-  ansible.builtin.include_tasks: complete.yml
+  ansible.builtin.include_tasks: health.yml
   when: inventory_hostname in __glusterfs_layout.empty and not ansible_check_mode

@@ -9,7 +9,6 @@ __glusterfs_is_member: "{{ inventory_hostname in glusterfs_members }}"
 __glusterfs_addresses: "{{ __glusterfs_layout.order | map('extract', hostvars, 'platform_address') | list }}"
 # As in the role pki, a name of more than 64 characters loses its domain.
 __glusterfs_common_names: "{{ (glusterfs_members + glusterfs_clients) | map('regex_replace', '^(?=.{65})([^.]{1,64}).*', '\\1') | unique | sort }}"
-__glusterfs_health: "{{ __glusterfs_program }} health --wait {{ glusterfs_wait_seconds }}"
 
 __glusterfs_client_files:
   - {path: "{{ __glusterfs_directory }}", state: directory, mode: "0755"}

@@ -13,6 +13,7 @@
 - file: roles/application_backups/tasks/restore.yml
   safe: {application_backups_restore_from: "", application_backups_restore_replace_data: "true"}
   stops: [{application_backups_restore_replace_data: "false"}, {application_backups_restore_from: yesterday}]
+- {file: roles/glusterfs/tasks/health.yml, safe: {__glusterfs_health: {rc: 0}}, stops: [{__glusterfs_health: {rc: 1}}, {__glusterfs_health: {rc: 2}}]}
 - file: roles/glusterfs/tasks/preflight.yml
   safe: {__glusterfs_layout: {problem: ""}}
   stops: [{__glusterfs_layout: {problem: The disk is empty.}}]
