@@ -64,12 +64,15 @@ def problems(quorum_only: bool) -> list[str]:
 
 def health(quorum_only: bool, wait_seconds: int, heal_seconds: int) -> int:
     start = time.monotonic()
+    # Comparing the copies is expensive, and pointless while one is down.
+    while not quorum_only and connected_copies() < COPIES and time.monotonic() - start < wait_seconds:
+        time.sleep(1)
     while found := problems(quorum_only):
         only_healing = all(each.startswith(HEALING) for each in found)
         if time.monotonic() - start >= max(wait_seconds, heal_seconds * only_healing):
             print("\n".join(found), file=sys.stderr)
             return 1
-        time.sleep(2)
+        time.sleep(min(2 + (time.monotonic() - start) / 5, 30))
     print("The mount has a quorum." if quorum_only else f"All {COPIES} copies are connected and complete.")
     return 0
 
