@@ -13,6 +13,7 @@
           ansible.builtin.ping:
           register: __applications_ping
           ignore_unreachable: true
+          any_errors_fatal: false # otherwise an unreachable host ends the run without an error
         - name: Group the reachable hosts
           ansible.builtin.group_by:
             key: "{{ __applications_group }}"
