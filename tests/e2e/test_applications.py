@@ -36,16 +36,17 @@ def containers(platform, service: str):
     return [(node, container) for node in platform.group("agents") for container in node.run(running).split()]
 
 
-@pytest.mark.parametrize("client", ["redis", "celery", "psycopg", "pika", "ollama"])
+@pytest.mark.parametrize("client", ["celery", "ollama"])
 def test_an_unchanged_client_works_under_the_usual_name(edge, client):
     text = uuid.uuid4().hex
     assert get(edge, f"shop/api/{client}_client/{text}")["text"] == text
 
 
 @pytest.mark.parametrize("client", ["redis", "psycopg", "pika"])
-def test_the_same_store_name_and_login_lead_to_separate_data(edge, client):
+def test_an_unchanged_client_works_and_the_same_name_and_login_lead_to_separate_data(edge, client):
+    """Each client has only one test, because parallel calls would compete for its table or queue."""
     shop, blog = uuid.uuid4().hex, uuid.uuid4().hex
-    get(edge, f"shop/api/{client}_client/{shop}")
+    assert get(edge, f"shop/api/{client}_client/{shop}")["text"] == shop
     seen = get(edge, f"blog/api/{client}_client/{blog}")["seen"]
     assert blog in seen and shop not in seen
 
