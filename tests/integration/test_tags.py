@@ -53,6 +53,8 @@ RESTARTED_BY = {
 #: The engine is healthy when its Swarm is.
 VERIFIED_AS = {"docker": "swarm", "kong": "gateways", "envoy_gateway": "gateways"}
 VERIFIED_BY = {
+    # The role restarts no host in turn, so the installing play also verifies it.
+    "application_backups": "sutazai.platform.application_backups : Read this host's repository",
     # The task that loads the rules also tests them with a new connection, because it must roll them back if that fails.
     "firewall": "sutazai.platform.firewall : Apply the firewall rules and test a new SSH connection",
     # The role runs no server. This task opens each repository in the bucket with the host's keys.

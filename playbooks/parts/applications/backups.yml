@@ -19,3 +19,4 @@
 
 - name: Restore the applications during a rebuild
   ansible.builtin.import_playbook: ../offsite/applications.yml
+  tags: [applications]
