@@ -4,6 +4,8 @@ extends: default
 ignore:
   - .ansible/
   - .cache/
+  - .config/molecule/inventory/group_vars/all/generated.yml
+  - .config/molecule/inventory/group_vars/all/secrets.yml
   - .lab/
   - .venv/
   - .git/

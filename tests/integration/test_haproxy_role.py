@@ -621,6 +621,10 @@ def test_a_client_that_sends_too_much_is_refused_by_both(edge):
     assert told("127.0.1.3", source="127.0.1.3")
     assert other.request(source="127.0.1.4")[0] == 200
 
+    succeeded(edge.role("configure"))  # later tests would exceed the low limits
+    one.reload()
+    other.reload()
+
 
 def test_a_gateway_with_another_ones_certificate_is_left_out(edge):
     """It says that it is ready, but a request to it would fail."""
