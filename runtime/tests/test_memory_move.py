@@ -14,7 +14,7 @@ from servers_here import wait_for
 from test_memory_postgresql import ids, store
 
 from sutazai_runtime.clients.erasure.memory import memory_eraser
-from sutazai_runtime.clients.memory.chroma import AWAITING_RESTORE, Collection
+from sutazai_runtime.clients.memory.chroma import AWAITING_RESTORE, READ_ATTEMPTS, Collection, Server
 from sutazai_runtime.clients.memory.database import Database
 from sutazai_runtime.clients.memory.passages import memory_of
 from sutazai_runtime.core.errors import Refused, Unavailable
@@ -136,6 +136,21 @@ def test_agents_read_their_own_writes_throughout_the_move(empty_memory, kind, tm
         assert {owner: set(ids(platform.after, owner[1], tenant=owner[0])) for owner in expected} == expected
         assert len(ids(platform.after, "idle", limit=ALL, tenant=3)) == 250
         assert platform.collections() == []
+
+
+def test_a_page_with_missing_vectors_is_read_again_and_never_copied(platform, monkeypatch):
+    store(platform.memory, "agent", {"a": [1, 0], "b": [0, 1]})
+    ask, faults = Server.ask, [[]] * READ_ATTEMPTS + [[[0, 1]], [None, [0, 1]]]
+
+    def incomplete(server, method, path="", body=None):
+        page = ask(server, method, path, body)
+        return {**page, "embeddings": faults.pop(0)} if faults and path.endswith("/get") else page
+
+    monkeypatch.setattr(Server, "ask", incomplete)
+    with pytest.raises(Unavailable, match="without their vectors"):
+        platform.run("move")
+    platform.run("move")
+    assert (ids(platform.after, "agent"), faults) == (["a", "b"], [])
 
 
 def test_an_incomplete_move_is_reported_and_resumed(platform, monkeypatch, capsys):

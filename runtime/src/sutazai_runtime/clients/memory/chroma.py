@@ -20,6 +20,7 @@ PAGE = 200
 # More than a shard can hold. Between two pages, a concurrent deletion would shift a collection out of the list.
 LISTED = 1_000_000
 PAUSE_SECONDS = 0.25
+READ_ATTEMPTS = 5
 # What HAProxy says in front of a server that is away.
 AWAY = (502, 503, 504)
 # The role chroma creates this collection on a shard that has lost its data. A complete restore deletes it.
@@ -145,11 +146,15 @@ class Collection:
             offset += len(page)
 
     def _got(self, wanted: Mapping[str, Any]) -> list[Record]:
+        """Chroma reads IDs and vectors separately, so a concurrent deletion can leave some IDs without a vector."""
         include = ["embeddings", "documents", "metadatas", "uris"]
-        said = self.server.ask("POST", f"/{self.id}/get", {**wanted, "include": include})
-        none = [None] * len(said["ids"])
-        columns = [said[name] or none for name in ("embeddings", "documents", "metadatas", "uris")]
-        return [Record(*each) for each in zip(said["ids"], *columns)]
+        for _attempt in range(READ_ATTEMPTS):
+            page = self.server.ask("POST", f"/{self.id}/get", {**wanted, "include": include})
+            if sum(map(bool, page["embeddings"] or ())) == len(page["ids"]):
+                columns = [page[name] or [None] * len(page["ids"]) for name in include]
+                return [Record(*each) for each in zip(page["ids"], *columns)]
+            time.sleep(PAUSE_SECONDS)
+        raise Unavailable(f"the memory shard {self.server.name} returns passages of {self.name} without their vectors")
 
     def count(self) -> int:
         return int(self.server.ask("GET", f"/{self.id}/count"))
