@@ -390,6 +390,10 @@ options:
         description: Whether an empty volume stays empty, instead of receiving the image's files.
         type: bool
         default: false
+      subpath:
+        description: An existing directory in the volume, which is mounted instead of its root. Docker before 26.1 ignores this option.
+        type: str
+        default: ""
       driver:
         description: Driver with which a node creates a missing volume. If empty, the driver is V(local).
         type: str

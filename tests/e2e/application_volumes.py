@@ -49,6 +49,18 @@ def test_a_nested_folder_has_the_same_files_on_every_host(platform):
     assert run(platform, "reader", "cat /documents/first") == ["seed\nmore\n"] * 3
 
 
+def test_a_link_in_place_of_a_folder_does_not_mount_a_host_path(platform):
+    (node, container), *_others = containers(platform, "folders_reader")
+    run(platform, "writer", "mv /data/documents /data/real; ln -s /var/tmp /data/documents")
+    node.run(f"docker kill {container}")
+    try:
+        tasks = "docker service ps --no-trunc folders_reader"
+        eventually(lambda: "escapes the base directory" in node.run(tasks), "a task that fails to start", 90)
+    finally:
+        run(platform, "writer", "rm /data/documents; mv /data/real /data/documents")
+    eventually(lambda: run(platform, "reader", "cat /documents/first") == ["seed\nmore\n"] * 3, "all readers")
+
+
 def test_no_task_runs_on_a_host_without_the_mount(platform):
     node = platform.group("agents")[0]
     node.run("systemctl stop sutazai-volumes")

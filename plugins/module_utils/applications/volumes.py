@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-import hashlib
 import os
 import re
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
-from ..common.problems import name_list
 from . import database_files
 from .report import Report, Service, setting
 
@@ -76,7 +74,6 @@ class Volumes:
         #: The outermost data folders of the project.
         self.folders = sorted(source for source in data if not inside(source, data - {source}))
         self._used: dict[str, dict[str, Any]] = {}
-        self._writers: set[tuple[str, str]] = set()
 
     def _is_replicable(self, source: str) -> bool:
         path = Path(source)
@@ -110,23 +107,21 @@ class Volumes:
         directory = {"path": os.path.normpath(subpath), "seed": seed}
         if directory["path"] != "." and directory not in volume["directories"]:
             volume["directories"] = sorted([*volume["directories"], directory], key=lambda each: each["path"])
-        device = os.path.normpath(f"{volume['path']}/{subpath}")
-        if not mount.get("read_only"):
-            self._writers.add((service.name, device))
         if database_files.may_use_sqlite(service, seed):
             service.warn(
                 "may keep SQLite files on a replicated volume. Containers on different hosts corrupt a database in "
                 "WAL mode. Open it from one service without deploy.replicas, or use a named volume in local_volumes."
             )
-        digest = hashlib.sha256(device.encode()).hexdigest()[:16]
         return {
             "type": "volume",
             # In the name of every other volume, an underscore follows the application's name.
-            "source": f"{self.report.application}.{name.lstrip('.')}.{digest}",
+            "source": f"{self.report.application}.{name}",
             "target": mount["target"],
             "read_only": bool(mount.get("read_only")),
             "driver": "local",
-            "driver_options": {"type": "none", "o": "bind", "device": device},
+            "driver_options": {"type": "none", "o": "bind", "device": volume["path"]},
+            # Docker follows a link in a device's path, but keeps a subpath inside the volume.
+            **({"subpath": directory["path"]} if directory["path"] != "." else {}),
             **({"no_copy": True} if options.get("nocopy") else {}),
         }
 
@@ -149,13 +144,6 @@ class Volumes:
             self.report.warnings.append(
                 f"These folders become replicated data, and get the controller's files only once: {folders}. "
                 "If a folder holds code or configuration, add :ro to its mounts."
-            )
-        mounted = [Path(volume["path"], each["path"]) for volume in self.planned() for each in volume["directories"]]
-        parents = {str(parent) for path in mounted for parent in path.parents}
-        if writers := sorted({name for name, device in self._writers if device in parents}):
-            self.report.warnings.append(
-                f"{name_list(writers)} can replace a mounted sub-folder with a symbolic link, which Docker follows on "
-                "the host. Give only trusted code write access to the parent folder."
             )
 
     def advice(self, name: str) -> str:

@@ -64,6 +64,7 @@ MOUNT = {
     "target": {"type": "str", "required": True},
     "read_only": {"type": "bool", "default": False},
     "no_copy": {"type": "bool", "default": False},
+    "subpath": {"type": "str", "default": ""},
     "driver": {"type": "str", "default": ""},
     "driver_options": {"type": "dict", "default": {}},
     "labels": {"type": "dict", "default": {}},

@@ -112,6 +112,7 @@ def _mount(given: Mapping[str, Any]) -> dict[str, Any]:
     if given["driver"] or given["driver_options"]:
         driver = {"Name": given["driver"] or "local", "Options": strings(given["driver_options"])}
     volume = {"Labels": strings(given["labels"]), "DriverConfig": driver, "NoCopy": given["no_copy"]}
+    volume["Subpath"] = given["subpath"]
     return {
         "Type": given["type"],
         "Source": given["source"],

@@ -27,7 +27,10 @@ def build(directory, text, **settings):
 
 def devices(service):
     mounts = [each for each in service["swarm"]["mounts"] if "driver_options" in each]
-    return {each["target"]: each["driver_options"]["device"].removeprefix(ROOT) for each in mounts}
+    return {
+        each["target"]: f"{each['driver_options']['device'].removeprefix(ROOT)}:{each.get('subpath', '')}"
+        for each in mounts
+    }
 
 
 def test_named_volumes_are_replicated_unless_they_must_stay_local(tmp_path):
@@ -51,10 +54,10 @@ def test_named_volumes_are_replicated_unless_they_must_stay_local(tmp_path):
     }
     assert found["volumes"][-1]["directories"] == [{"path": "a/b", "seed": ""}]
     api, reader = by_name(found)["api"], by_name(found)["reader"]
-    assert devices(api) == {"/files": "work", "/in": "work/a/b"}
+    assert devices(api) == {"/files": "work:", "/in": "work:a/b"}
     assert (api["pinned_volumes"], reader["pinned_volumes"]) == ([], ["shop_rows"])
-    assert len({"shop_work", *(each["source"] for each in api["swarm"]["mounts"])}) == 3
-    for phrase in ("database files of db", "api may keep SQLite", "because of local_volumes", "api can replace"):
+    assert {each["source"] for each in api["swarm"]["mounts"]} == {"shop.work"}
+    for phrase in ("database files of db", "api may keep SQLite", "because of local_volumes"):
         assert phrase in " ".join(found["warnings"])
 
 
@@ -71,9 +74,9 @@ def test_nested_folders_stay_nested_also_in_a_copy_of_their_parent(tmp_path):
     found, problems = build(tmp_path, NESTED, replicate_volumes=True)
     assert problems == []
     assert list(map(devices, found["services"])) == [
-        {"/data": ".project/data", "/logs": ".project/logs"},
-        {"/in": ".project/data/documents", "/logs": ".project/logs"},
-        {"/app/logs": ".project/logs"},
+        {"/data": ".project:data", "/logs": ".project:logs"},
+        {"/in": ".project:data/documents", "/logs": ".project:logs"},
+        {"/app/logs": ".project:logs"},
     ]
     assert all(each["read_only"] and each["no_copy"] for each in found["services"][1]["swarm"]["mounts"])
     seeds = [(each["path"], each["seed"]) for each in found["volumes"][0]["directories"]]
