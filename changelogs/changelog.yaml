@@ -15,6 +15,7 @@ releases:
         - Routes have host names, ACME certificates, session affinity, a browser login, a body limit and an option to keep the prefix.
         - The playbooks ``application_release``, ``application_rollback`` and ``application_exec`` work on one application.
       minor_changes:
+        - Host certificates renew themselves until the CA expires. The first run issues new ones, unless ``pki_renew_automatically`` is false.
         - An application can have several PostgreSQL databases. ``examples/durable_jobs`` runs durable jobs with DBOS and ``SUTAZAI_SLOT``.
         - New services get stable addresses where the kernels have IPVS. ``pull_policy`` and ``restart`` in ``depends_on`` apply.
         - A failed deployment prints the container's last lines and the health check's output. Unused images are deleted.

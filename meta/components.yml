@@ -77,7 +77,7 @@ components:
       rotation: {tasks: New host certificates and a new CA}
     roles:
       base: {memory_mb: 128, units: [systemd-timesyncd, chrony, systemd-sysctl]}
-      pki: {units: [sutazai-pki-reload]}
+      pki: {units: [sutazai-pki-reload, sutazai-pki-renew]}
 
   - name: firewall
     title: Firewall

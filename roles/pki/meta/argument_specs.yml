@@ -33,6 +33,11 @@ argument_specs:
         description: Renew a host certificate when it expires in fewer than this many days.
         type: int
         default: 60
+      pki_renew_automatically: &pki_renew_automatically
+        description: >-
+          Whether the host gets all future certificates for its key, which a timer installs in turn. Off where a service needs a restart to load one.
+        type: bool
+        default: "{{ not ('qdrant' in group_names or 'neo4j' in group_names and neo4j_edition | default('') == 'enterprise') }}"
       pki_reissue_before: &pki_reissue_before
         description: Renew certificates that were issued before this timestamp, in seconds since the epoch. Set by C(sutazai.platform.rotate_secrets).
         type: int
@@ -133,6 +138,7 @@ argument_specs:
       pki_ca_passphrase: *pki_ca_passphrase
       pki_certificate_validity_days: *pki_certificate_validity_days
       pki_renew_before_days: *pki_renew_before_days
+      pki_renew_automatically: *pki_renew_automatically
       pki_reissue_before: *pki_reissue_before
       pki_directory: *pki_directory
       pki_group: *pki_group

@@ -2,7 +2,7 @@
 - name: Check whether the host's certificate exists
   sutazai.platform.files:
     files: []
-    look_for: ["{{ __pki_certificate }}", "{{ __pki_key }}.next", "{{ __pki_certificate }}.next"]
+    look_for: ["{{ __pki_certificate }}", "{{ __pki_key }}.next", "{{ __pki_certificate }}.next", "{{ __pki_series }}"]
   register: __pki_existing
 
 # The key was exchanged and the certificate wasn't.
@@ -25,6 +25,7 @@
   ansible.builtin.include_tasks: issue.yml
   when: >-
     __pki_certificate not in __pki_existing.found_paths
+    or (__pki_series in __pki_existing.found_paths) != pki_renew_automatically | bool
     or not __pki_current.valid_at.renewal
     or __pki_current.not_before < __pki_reissue_not_before
     or __pki_ca.subject_key_identifier is not defined

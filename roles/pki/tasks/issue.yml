@@ -57,15 +57,19 @@
     files:
       - path: "{{ __pki_certificate }}.next"
         content: "{{ __pki_signed.certificate | default('(signed when this runs without --check)') }}"
+      - "{{ __pki_series_file if pki_renew_automatically | bool and not ansible_check_mode else {'path': __pki_series ~ '.next', 'state': 'absent'} }}"
   diff: false
 
 - name: Activate the new key and certificate
   ansible.builtin.command:
     argv:
+      - flock # the renewal timer takes the same lock
+      - "{{ pki_directory }}"
       - sh
-      - -c
-      # Without sync, a power cut can leave an empty key.
-      - sync "$0.next" "$1.next" && mv "$0.next" "$0" && mv "$1.next" "$1" && sync "${0%/*}"
-      - "{{ __pki_key }}"
-      - "{{ __pki_certificate }}"
+      - -ec
+      # Without sync, a power cut can leave an empty key. An interruption leaves no series, so the next run starts again.
+      - >-
+        cd "$0"; sync host.*.next; rm -f host.series; mv host.key.next host.key; mv host.crt.next host.crt;
+        [ ! -e host.series.next ] || mv host.series.next host.series; sync .
+      - "{{ pki_directory }}"
     removes: "{{ __pki_key }}.next"

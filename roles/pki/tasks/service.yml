@@ -5,3 +5,4 @@
     name: sutazai-pki-reload
     restart_paths: ["{{ pki_directory }}/ca.crt", "{{ __pki_certificate }}"]
     on_stale: restart
+    units: [{name: sutazai-pki-renew.timer}]

@@ -23,6 +23,14 @@ __pki_trusted: >-
   {{ certificates | sort }}
 __pki_key: "{{ pki_directory }}/host.key"
 __pki_certificate: "{{ pki_directory }}/host.crt"
+__pki_series: "{{ pki_directory }}/host.series"
+__pki_series_file:
+  path: "{{ __pki_series }}.next"
+  mode: "0600"
+  content: >-
+    {{ __pki_signed.certificate | sutazai.platform.certificate_series(__pki_ca_certificate, __pki_ca_key, pki_ca_passphrase, pki_renew_before_days)
+       | to_json }}
+__pki_renew_program: /usr/local/lib/sutazai-pki-renew.py
 # The moment pki_reissue_before as the start of validity of a certificate that was signed then: an hour earlier.
 __pki_reissue_not_before: "{{ '%Y%m%d%H%M%SZ' | strftime(pki_reissue_before | int - 3600, utc=true) }}"
 
@@ -85,6 +93,9 @@ __pki_files:
     mode: "0755"
   - path: /etc/systemd/system/sutazai-pki-reload.service
     content: "{{ lookup('sutazai.platform.template', 'sutazai-pki-reload.service.j2') }}"
+  - {path: "{{ __pki_renew_program }}", content: "{{ lookup('ansible.builtin.file', 'renew_certificate.py') }}"}
+  - {path: /etc/systemd/system/sutazai-pki-renew.service, content: "{{ lookup('sutazai.platform.template', 'sutazai-pki-renew.service.j2') }}"}
+  - {path: /etc/systemd/system/sutazai-pki-renew.timer, content: "{{ lookup('sutazai.platform.template', 'sutazai-pki-renew.timer.j2') }}"}
 # Not there yet in a dry run before the first one.
 __pki_authority_file:
   - path: "{{ pki_directory }}/ca.crt"
