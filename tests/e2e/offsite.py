@@ -159,4 +159,4 @@ def test_the_rebuild_restored_the_earlier_data(platform: Platform) -> None:
     status, body = ledger.edge.request("POST", "/v1/tasks", task)  # with the API key from before the loss
     assert status in (200, 202), body
     for store, seen in application_data(platform, "later").items():
-        assert (f"saved{proof}" if store.endswith("/redis_client") else proof) in seen, store
+        assert (proof if store.endswith("/psycopg_client") else f"saved{proof}") in seen, store

@@ -20,6 +20,7 @@ from lab import converge, installed, inventory, settings, variables
 from lab.console import Console
 from tests.e2e.conftest import CHECKOUT
 from tests.e2e.ledger import Edge, Ledger, eventually
+from tests.e2e.test_applications import containers
 
 LAB = dataclasses.replace(settings.load(CHECKOUT), size="small")
 NEW_HOSTS = {"node-4": 104, "node-5": 105}
@@ -127,7 +128,7 @@ def test_a_rolling_restart_fails_no_request(platform, component):
 
 
 def application_data(platform, text: str) -> dict[str, list[str]]:
-    """Writes `text` to the Redis and the database of each sample application, and returns what each store holds."""
+    """Writes `text` to the sample applications' Redis, databases and replicated volume, and returns what each holds."""
     edge, found = clients(timeout_seconds=60).edge, {}
 
     def responds(path: str) -> bool:
@@ -140,6 +141,10 @@ def application_data(platform, text: str) -> dict[str, list[str]]:
     for name in ("shop", "blog") if platform.group("application_redis") else ():
         for path in (f"/apps/{name}/api/redis_client", f"/apps/{name}/api/psycopg_client"):
             eventually(lambda path=path: responds(path), f"a response from {path}", 120)
+    if found and platform.group("volumes"):
+        node, container = containers(platform, "blog_api")[0]
+        write = f"cd /var/tmp; echo {text} >> texts; sync texts .; cat texts"
+        found["uploads"] = node.run(f"docker exec {container} sh -ec '{write}'").split()
     return found
 
 
