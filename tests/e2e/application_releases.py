@@ -56,7 +56,8 @@ def test_nginx_serves_the_first_deployment(tmp_path: Path) -> None:
     assert code in response()
 
 
-def test_nginx_serves_a_release_and_its_rollback() -> None:
+def test_nginx_serves_a_release_and_its_rollback(monkeypatch) -> None:
+    monkeypatch.setenv("LAB_STRATEGY", "linear")  # the printed times are those of stock Ansible
     old, new = (SOURCE / "code").read_text(), new_code()
     run("release", "service=api")
     assert new in response()
