@@ -12,7 +12,7 @@ author: SutazAI platform team (@sutazai)
 description:
   - Tags each build with a hash of its context, Dockerfile, arguments and target, and queries every registry host for that tag.
   - If a registry host lacks the image, builds or pulls it on this host, and fetches it to the controller's temporary directory.
-    Publish RV(uploads) with M(sutazai.platform.registry_image), and then run this module again.
+    Publish RV(uploads) with M(sutazai.platform.registry_image), which returns their digests.
 extends_documentation_fragment: [sutazai.platform.swarm]
 options:
   applications:

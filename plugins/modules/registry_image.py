@@ -22,9 +22,14 @@ options:
     type: str
     required: true
   path:
-    description: Path of the image archive on the managed host.
+    description: Path of the image archive.
     type: path
     required: true
+  remote_src:
+    description: Whether O(path) is on the managed host, and not on the controller.
+    type: bool
+    default: true
+    version_added: 0.3.0
   url:
     description: Base URL of the read-only registry.
     type: str
@@ -169,6 +174,7 @@ def main() -> None:
         argument_spec={
             "name": {"type": "str", "required": True},
             "path": {"type": "path", "required": True},
+            "remote_src": {"type": "bool", "default": True},
             "url": {"type": "str", "required": True},
             "publish_unit": {"type": "str", "required": True},
             "publish_address": {"type": "str", "required": True},

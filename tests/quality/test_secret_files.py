@@ -41,7 +41,7 @@ VALIDATED = re.compile("Write the (HAProxy|Kong) configuration")
 #: What these paths hold is private, whatever the task writes.
 PRIVATE = re.compile(
     r"(password|token|secrets|_key)(_file)?\b|(data|backups?|fetch|state|repository|copier)_directory"
-    r"|_staging|_restore\.path|\.incoming|offsite_state|alertmanager_settings|_upload_path|^\{\{ (item\.path|__directory) "
+    r"|_staging|_restore\.path|\.incoming|offsite_state|alertmanager_settings|^\{\{ (item\.path|__directory) "
 )
 
 

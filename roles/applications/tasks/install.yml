@@ -23,18 +23,17 @@
 
     - name: Pin the version of each image
       sutazai.platform.application_images:
-        images: "{{ __applications_files.images + (__applications_published if __uploaded else __applications_built).images | default([]) }}"
+        images: "{{ __applications_files.images }}"
         directory: "{{ applications_directory }}"
         logins: "{{ __applications_logins }}"
         timeout_seconds: "{{ applications_image_timeout_seconds }}"
       delegate_to: "{{ __applications_manager }}"
       register: __applications_pinned
-      vars:
-        __uploaded: "{{ __applications_built.uploads | default([]) | length > 0 }}"
+      when: __applications_files.images | length > 0
 
 - name: Pull the missing images
   sutazai.platform.application_images:
-    images: "{{ __applications_pinned.images }}"
+    images: "{{ __applications_pinned.images | default([]) + __applications_built_images }}"
     directory: "{{ applications_directory }}"
     logins: "{{ __applications_logins }}"
     timeout_seconds: "{{ applications_image_timeout_seconds }}"

@@ -62,7 +62,14 @@ __applications_build_options:
   network: "{{ applications_build_network }}"
   protected_directory: "{{ applications_state_directory }}"
   timeout_seconds: "{{ applications_image_timeout_seconds }}"
-__applications_upload_path: "/var/cache/sutazai-image-{{ item.archive | basename }}.tar"
+__applications_built_images: >-
+  {%- set found = [] -%}
+  {%- for image in __applications_built.images | default([]) -%}
+  {%- set copies = __applications_pushed.results | default([]) | selectattr('item.name', 'eq', image.name.partition('/')[2]) | list -%}
+  {%- set pushed = copies | map(attribute='digest') | unique | length == 1 -%}
+  {%- set _ = found.append(dict(image, id=copies[0].id, reference=image.name.rpartition(':')[0] ~ '@' ~ copies[0].digest) if pushed else image) -%}
+  {%- endfor -%}
+  {{ found }}
 
 __applications_services: "{{ __applications_plan | map(attribute='services') | flatten }}"
 __applications_absent: "{{ __applications_plan | selectattr('state', 'eq', 'absent') | list }}"
