@@ -65,7 +65,7 @@ def test_one_application_returns_to_its_backup_while_another_loses_nothing(platf
 def test_a_volume_without_a_node_returns_from_the_bucket_on_another(platform, edge):
     first = uuid.uuid4().hex
     files = write_shop(platform, edge, first)[-1]
-    play("backup.yml", *SHOP)
+    play("backup.yml", "-e", "backup_component=applications")  # the drill needs every application
     stores = write_shop(platform, edge, uuid.uuid4().hex)[:-1]
     ((old, _container),) = containers(platform, "shop_planner")
     new = next(node for node in platform.group("agents") if node.name != old.name)
