@@ -10,7 +10,7 @@ from typing import Any
 import yaml
 from ansible_collections.sutazai.platform.plugins.module_utils.applications import settings
 from ansible_collections.sutazai.platform.plugins.module_utils.applications.plan import Platform, build
-from ansible_collections.sutazai.platform.plugins.module_utils.applications.report import Report, setting
+from ansible_collections.sutazai.platform.plugins.module_utils.applications.report import BY_HAND, Report, setting
 from ansible_collections.sutazai.platform.plugins.module_utils.applications.volumes import GROUP
 from ansible_collections.sutazai.platform.plugins.module_utils.common.problems import Problem
 
@@ -29,7 +29,7 @@ NOTES = {
     "replicate_volumes": "volumes that are already deployed must be moved; see docs/run/volumes.md",
     "exclude": "DROPS these services",
     "ignore": "DROPS these keys and mounts",
-    "stores": "none runs one container, without failover",
+    "stores": "none DROPS failover, and runs one container",
     "volumes": "these volumes start empty, and share no files with any folder",
     "postgresql": "check the names",
     "services": "overrides the Compose files",
@@ -44,6 +44,8 @@ Settings = dict[str, Any]
 
 def first_offer(problem: Problem, entry: Settings) -> Settings:
     """The first usable setting that `report.setting` wrote into the remedy."""
+    if problem.remedy.startswith(BY_HAND):
+        return {}
     for text in re.findall(r"`([^`]+)`", problem.remedy):
         try:
             offer: Settings = yaml.safe_load(f"{{{text}}}")

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 from urllib.parse import SplitResult, parse_qs, unquote, urlsplit
 
-from .report import Service, setting
+from .report import BY_HAND, Service, setting
 
 URL = re.compile(r"(?<![\w+])[a-z][a-z0-9+]*://[^\s\"',;]+")
 HOST_AND_PORT = re.compile(r"[\w.-]+:\d+")
@@ -76,8 +76,10 @@ def check_stores(service: Service, stores: Mapping[str, Mapping[str, Any]]) -> N
         if not kind or not (need := mismatch(url, kind, stores[kind])):
             continue
         name = stores[kind]["names"][0]
-        why, fix = f"{place} needs {need}, which the platform's {kind} does not offer.", "Change the address"
-        if need == UNKNOWN_DATABASE:
+        why, fix = f"{place} needs {need}, which the platform's {kind} does not offer.", f"{BY_HAND} address"
+        if need == "TLS":
+            fix += " with sslmode=disable (the host's proxy encrypts the connection)"
+        elif need == UNKNOWN_DATABASE:
             why = f"{place} needs {need}."
             fix = f"Create the database with {setting(postgresql={'databases': [unquote(url.path[1:])]})}"
         if service.settings.get("stores", {}).get(name) == kind:

@@ -64,7 +64,7 @@ def absolute(directory: Path, paths: str | list[str]) -> list[Path]:
     """Relative to the inventory's directory, or to its parent: Ansible parses every file in an inventory directory."""
     found = []
     for path in map(os.path.expanduser, as_list(paths)):
-        base = next((each for each in (directory, directory.parent) if os.path.exists(each / path)), directory)
+        base = directory if os.path.exists(directory / path) else directory.parent
         found.append(Path(os.path.abspath(base / path)))
     return found
 

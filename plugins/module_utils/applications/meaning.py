@@ -54,7 +54,9 @@ def check_files(files: list[Path], report: Report) -> None:
 def check_ports(service: Service, planned: Mapping[str, Any]) -> None:
     ports = {str(each["target"]) for each in service.get("ports", []) if each.get("protocol", "tcp") == "tcp"}
     routed = {str(each["target"]) for each in planned["swarm"]["ports"]}
-    if routed and ports - routed:
+    if ports and routed - ports - {str(each).partition("/")[0] for each in service.get("expose", [])}:
+        service.warn(f"has a route to port {min(routed)}, which is not among its ports. Check its entry in routes.")
+    elif routed and ports - routed:
         service.warn("has several ports, but only one has a route. Only the application's services reach the others.")
     if planned["swarm"]["mode"] == "job" or not own_name.has_health_check(service):
         return

@@ -113,6 +113,8 @@ def check_host_path(service: Service, key: str, path: str, alternative: str = ""
         remedy = (
             f"Create the path on each host, and allow it with {setting(allow={'host_paths': [path]})}.{alternative}"
         )
+        if path == "/etc/timezone":
+            remedy = "Debian 13 has no such file. Set the variable TZ instead."
         service.reject(key, f"{path} is a path on the host, outside the application's directory.", remedy)
 
 

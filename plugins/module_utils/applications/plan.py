@@ -17,7 +17,7 @@ from ..redis.applications import instances as redis_instances
 from . import addresses, backups, compose, keys, meaning, models, own_name, services, settings, stores, swarm_options
 from .mounts import Directories
 from .order import start_order
-from .report import Report, Service, setting
+from .report import BY_HAND, Report, Service, setting
 from .volumes import GROUP, Volumes
 
 DEFAULT_SUBNET = "172.28.0.0/15"
@@ -180,11 +180,14 @@ def add_contents(application: dict[str, Any], platform: Platform, report: Report
 
 def check_store_settings(application: dict[str, Any], report: Report) -> None:
     application = stores.with_passwords(application, "")
+    for kind in ("postgresql", "redis"):
+        if application["settings"].get(kind) and kind not in application["stores"] and not report.problems:
+            report.warnings.append(f"The setting {kind} has no effect, because no service is replaced by that store.")
     redis = redis_instances([application], maxmemory_bytes=2**30)  # any valid default will do
     for kind, problems in (("postgresql", application_settings.problems([application])), ("redis", redis["problems"])):
         for problem in problems:
             name = application["stores"][kind]["names"][0]
-            remedy = f"Follow that advice, or run the container with {setting(stores={name: 'none'})}."
+            remedy = f"{BY_HAND}, or run the container with {setting(stores={name: 'none'})}."
             report.problem(problem, remedy, f"service {name}")
 
 

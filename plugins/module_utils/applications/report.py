@@ -10,6 +10,9 @@ from typing import Any
 
 from ..common.problems import Problem, name_list
 
+#: The start of a remedy that needs an edit by hand. Its alternatives do more harm, so preflight's block omits them.
+BY_HAND = "Correct that"
+
 
 def setting(**values: Any) -> str:
     """Settings of an application as YAML that the operator can paste."""

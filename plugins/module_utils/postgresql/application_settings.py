@@ -60,7 +60,7 @@ def _scripts(application: Application) -> Iterator[dict[str, str]]:
 def _script_problem(application: Application, path: Path) -> str:
     store = application["stores"]["postgresql"]
     if path.suffix != ".sql":
-        return "is not a .sql file. If it creates databases, list them in postgresql.databases"
+        return "is not a .sql file. If it creates databases, list them in postgresql.databases and also skip the file"
     try:
         parts = init_scripts.parts(path.read_text(encoding="utf-8-sig"), store)
     except (OSError, UnicodeDecodeError) as error:

@@ -74,3 +74,23 @@ def test_long_lists_are_wrapped_without_changing_them():
     added = {"ignore": {"no": [f"volumes:/a folder, #{number}" for number in range(30)]}, "exclude": ["1", "On"]}
     text = block(ENTRY, added)
     assert yaml.safe_load(text) == added and max(map(len, text.splitlines())) <= 120
+
+
+def test_the_block_keeps_postgresql_in_the_cluster_and_mounts_no_missing_file(tmp_path):
+    compose_file = """
+    services:
+      api:
+        image: a
+        environment: {URL: "postgres://db/pages?sslmode=require"}
+        volumes: ["/etc/timezone:/etc/timezone:ro"]
+        ports: [3000]
+      db: {image: postgres, environment: {POSTGRES_PASSWORD: a}, volumes: [./init:/docker-entrypoint-initdb.d]}
+    """
+    write(tmp_path, {"files/compose.yml": compose_file, "files/init/pages.sh": "createdb pages"})
+    entry = {**ENTRY, "routes": {"api": {"port": 300}}}
+    text, application, problems = paste(entry, platform(tmp_path))
+    assert "pages" in application["stores"]["postgresql"]["databases"] and len(problems) == 2
+    assert "sslmode=disable" in text and "also skip the file" in text and "host_paths" not in text
+    assert "route to port 300" in " ".join(application["warnings"])
+    (own,), _problems = plan.build([{**application["settings"], "stores": {"db": "none"}}], platform(tmp_path))
+    assert "The setting postgresql has no effect" in " ".join(own["warnings"])
