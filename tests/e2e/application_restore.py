@@ -53,6 +53,7 @@ def test_one_application_returns_to_its_backup_while_another_loses_nothing(platf
         finally:
             stop.set()
     assert write_shop(platform, edge, first) == saved
+    assert len({node.name for node, _container in containers(platform, "shop_api")}) == 2
     writer.result()
     assert written and all(written <= seen for seen in write(edge, "blog", first))
     assert containers(platform, "blog_api") == blog

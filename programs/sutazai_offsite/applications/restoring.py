@@ -188,7 +188,7 @@ class Restore(Application):
         for name, entry in self.chosen["parts"].items():
             if "new_node" in entry:
                 deployed.move(self.parts[name].options["docker_name"], entry["new_node"])
-        deployed.mark("true")
+        deployed.resume()
         done = f"{self.name} is restored to {self.chosen['time']}"
         swarm.wait(deployed.starting, self.settings["wait_seconds"], f"{done}, but services did not start")
         return {"lines": [f"{done}."]}
@@ -200,7 +200,7 @@ class Restore(Application):
             if self.chosen["was_held"] or "activate" in self.results:
                 lines.append(f"{self.name} stays stopped. Fix the cause, and run the restore again.")
             else:
-                deployed.mark("true")
+                deployed.resume()
                 lines.append(f"{self.name} starts again with its data unchanged.")
         for name in self.assigned:
             self.parts[name].clean()

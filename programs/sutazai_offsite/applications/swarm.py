@@ -1,7 +1,6 @@
 """Reads the places of an application's volumes, and stops and starts its services.
 
-Every service requires its application's node label. Changing that label also stops global and autoscaled services, and leaves their
-replica counts and rollback specifications alone.
+Every service requires its application's node label. Changing that label also stops global and autoscaled services.
 """
 
 from __future__ import annotations
@@ -18,6 +17,7 @@ from .commands import run
 APPLICATION = "sutazai.application"
 RESTORING = "restoring"
 LOST = "lost"
+REPLICAS = "sutazai.restore-replicas"
 
 
 class Node(NamedTuple):
@@ -102,6 +102,17 @@ class Deployed:
     def mark(self, value: str) -> None:
         for node in self.labelled(self.label):
             run("docker", "node", "update", f"--label-add={self.label}={value}", node)
+
+    def resume(self) -> None:
+        """The first node with the label would get all waiting tasks, so none may wait. A label keeps each count."""
+        update, counts = ("docker", "service", "update", "--detach", "--no-resolve-image"), {}
+        for spec in (each["Spec"] for each in inspect("service", list(self.constraints))):
+            if count := spec["Labels"].get(REPLICAS) or spec["Mode"].get("Replicated", {}).get("Replicas"):
+                run(*update, "--replicas=0", f"--label-add={REPLICAS}={count}", spec["Name"])
+                counts[spec["Name"]] = count
+        self.mark("true")
+        for name, count in counts.items():
+            run(*update, f"--replicas={count}", f"--label-rm={REPLICAS}", name)
 
     def starting(self) -> list[str]:
         """The services that lack replicas. Docker's own count includes the tasks of a node that is down."""
