@@ -167,7 +167,7 @@ class Files:
         names, found = list(self.checksums), set()
         for start in range(0, len(names), 500):
             batch = "\n".join(names[start : start + 500])
-            found.update(node.run(f"cd {VOLUME} && xargs sha256sum", stdin=batch, check=False).splitlines())
+            found.update(node.run(f"cd {VOLUME} && xargs -P 8 -n 32 sha256sum", stdin=batch, check=False).splitlines())
         return [name for name in names if f"{self.checksums[name]}  {name}" not in found]
 
 

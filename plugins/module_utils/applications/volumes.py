@@ -22,6 +22,7 @@ DATA_NAME = re.compile(
     re.IGNORECASE,
 )
 FILE_NAME = re.compile(r"\.(ya?ml|json|toml|ini|conf|cfg|env|xml|txt|md|py|js|sh|sql|pem|crt|key|db|sqlite3?|log)$")
+NUMERIC_USER = re.compile(r"([1-9]\d*)(?::(\d+)|:.*)?")
 # Swarm expands templates in a volume's options.
 UNSAFE_PATH = re.compile(r"^/|(^|/)\.\.(/|$)|\{\{|[\x00-\x1f]")
 
@@ -104,9 +105,12 @@ class Volumes:
         if UNSAFE_PATH.search(subpath := options.get("subpath", "")):
             remedy = "Use a relative path without .., double braces or control characters."
             service.problem(f"volumes:{mount['target']}", f"{subpath!r} is not a folder in the volume.", remedy)
-        directory = {"path": os.path.normpath(subpath), "seed": seed}
-        if directory["path"] != "." and directory not in volume["directories"]:
-            volume["directories"] = sorted([*volume["directories"], directory], key=lambda each: each["path"])
+        directories, path = {each["path"]: each for each in volume["directories"]}, os.path.normpath(subpath)
+        if path != ".":
+            directory = directories.setdefault(path, {"path": path, "seed": seed})
+            if not mount.get("read_only") and (user := NUMERIC_USER.fullmatch(service.get("user", ""))):
+                directory.setdefault("owner", [int(user[1]), int(user[2] or 0)])
+            volume["directories"] = [directories[each] for each in sorted(directories)]
         if database_files.may_use_sqlite(service, seed):
             service.warn(
                 "may keep SQLite files on a replicated volume. Containers on different hosts corrupt a database in "
@@ -121,7 +125,7 @@ class Volumes:
             "driver": "local",
             "driver_options": {"type": "none", "o": "bind", "device": volume["path"]},
             # Docker follows a link in a device's path, but keeps a subpath inside the volume.
-            **({"subpath": directory["path"]} if directory["path"] != "." else {}),
+            **({"subpath": path} if path != "." else {}),
             **({"no_copy": True} if options.get("nocopy") else {}),
         }
 

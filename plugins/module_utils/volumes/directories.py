@@ -41,24 +41,34 @@ def _incoming(volume: Volume) -> Iterator[str]:
         yield directory
 
 
-def _open_to_all(directory: str) -> None:
-    """The containers' user IDs are unknown. Only root can enter the application's directory on a host."""
+def _open_to_all(directory: str, owner: Sequence[int]) -> None:
+    """Other containers' user IDs are unknown. Only root can enter the application's directory on a host."""
     for parent, _directories, files in os.walk(directory):
+        os.chown(parent, *owner)
         os.chmod(parent, 0o777)  # noqa: S103 - see above
         for path in (Path(parent, name) for name in files):
+            os.lchown(path, *owner)
             if not path.is_symlink():
                 path.chmod(path.stat().st_mode | 0o666)
 
 
-def _insert(source: str, root: str, relative: str) -> None:
-    """Follows no link below `root`, where containers can write."""
+def _insert(source: str, root: str, relative: str, owner: Sequence[int] | None) -> None:
+    """Follows no link below `root`, where containers can write. A folder without an owner gets its parent's."""
     *parents, name = relative.split("/")
     opened = [os.open(root, os.O_DIRECTORY)]
     try:
+        above = os.fstat(opened[-1])
         for part in parents:
+            is_new = False
             with suppress(FileExistsError):
                 os.mkdir(part, dir_fd=opened[-1])
+                is_new = True
             opened.append(os.open(part, os.O_DIRECTORY | os.O_NOFOLLOW, dir_fd=opened[-1]))
+            if is_new:
+                os.fchown(opened[-1], above.st_uid, above.st_gid)
+                os.fchmod(opened[-1], above.st_mode & 0o7777)
+            above = os.fstat(opened[-1])
+        _open_to_all(source, owner or (above.st_uid, above.st_gid))
         durable.sync_tree(source)
         os.rename(source, name, dst_dir_fd=opened[-1])
         os.fsync(opened[-1])
@@ -76,8 +86,7 @@ def create(volume: Volume, seeds: str | None) -> None:
         for number, each in enumerate(volume["directories"]):
             if not Path(volume["path"], each["path"]).exists():
                 os.makedirs(source := f"{incoming}/{number}", exist_ok=True)
-                _open_to_all(source)
-                _insert(source, volume["path"], each["path"])
+                _insert(source, volume["path"], each["path"], each.get("owner"))
 
 
 def copy(source: str, volume: Volume) -> None:

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import os
+
 import pytest
 from ansible_collections.sutazai.platform.plugins.module_utils.application_content.mounts import Versions
 from ansible_collections.sutazai.platform.plugins.module_utils.applications import plan
+from ansible_collections.sutazai.platform.plugins.module_utils.volumes import directories
 
 from tests.unit.plugins.test_applications_lookup import GROUPS, by_name, needs_compose, shop, write
 
@@ -116,3 +119,17 @@ def test_replication_needs_its_group_and_correct_names(tmp_path):
     entry = shop("services: {api: {image: a}}", replicate_volumes=True, local_volumes=["typo"])
     _found, (group, name) = plan.build([entry], platform(tmp_path, volumes=False))
     assert "group volumes has no hosts" in group.what and "names typo" in name.what
+
+
+def test_new_folders_belong_to_the_writers_user(tmp_path):
+    user, group = os.getuid() or 1000, os.getgid() or 1001
+    text = f"""
+    services:
+      a: {{image: a, user: "7", volumes: ["./data:/all:ro", "./data/git/repositories:/in:ro"]}}
+      b: {{image: a, user: "{user}:{group}", volumes: ["./data:/data"]}}
+    """
+    (volume,) = build(tmp_path, text, replicate_volumes=True)[0]["volumes"]
+    assert [each.get("owner") for each in volume["directories"]] == [[user, group], None]
+    directories.create({**volume, "path": str(tmp_path / "shop/volume")}, None)
+    found = map(os.stat, (tmp_path / "shop/volume").rglob("*"))
+    assert [(each.st_uid, each.st_gid, each.st_mode & 0o777) for each in found] == [(user, group, 0o777)] * 3
