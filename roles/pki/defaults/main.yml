@@ -4,7 +4,9 @@ pki_ca_common_name: "{{ platform_name }} internal CA"
 pki_ca_validity_days: 3650
 pki_certificate_validity_days: 365
 pki_renew_before_days: 60
-pki_renew_automatically: "{{ not ('qdrant' in group_names or 'neo4j' in group_names and neo4j_edition | default('') == 'enterprise') }}"
+pki_renew_automatically: >-
+  {{ not ('qdrant' in group_names or 'neo4j' in group_names
+  and lookup('sutazai.platform.host_variable', 'neo4j_edition', host=inventory_hostname, default='') == 'enterprise') }}
 pki_reissue_before: 0
 pki_directory: "{{ platform_tls_directory | default('/etc/sutazai/pki') }}"
 pki_group: "{{ platform_tls_group | default('sutazai-tls') }}"

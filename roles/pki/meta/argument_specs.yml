@@ -37,7 +37,9 @@ argument_specs:
         description: >-
           Whether the host gets all future certificates for its key, which a timer installs in turn. Off where a service needs a restart to load one.
         type: bool
-        default: "{{ not ('qdrant' in group_names or 'neo4j' in group_names and neo4j_edition | default('') == 'enterprise') }}"
+        default: >-
+          {{ not ('qdrant' in group_names or 'neo4j' in group_names
+          and lookup('sutazai.platform.host_variable', 'neo4j_edition', host=inventory_hostname, default='') == 'enterprise') }}
       pki_reissue_before: &pki_reissue_before
         description: Renew certificates that were issued before this timestamp, in seconds since the epoch. Set by C(sutazai.platform.rotate_secrets).
         type: int

@@ -59,6 +59,7 @@
         content: "{{ __pki_signed.certificate | default('(signed when this runs without --check)') }}"
       - "{{ __pki_series_file if pki_renew_automatically | bool and not ansible_check_mode else {'path': __pki_series ~ '.next', 'state': 'absent'} }}"
   diff: false
+  no_log: true
 
 - name: Activate the new key and certificate
   ansible.builtin.command:

@@ -28,6 +28,7 @@ WEAKENED = re.compile(
 TRAFFIC = "playbooks/parts/migrate/tasks/traffic"
 #: The files that do so on purpose, in one line each.
 WEAKENED_BECAUSE = {
+    "plugins/module_utils/applications/addresses.py": "A message about the proxy on the same host.",
     "roles/haproxy/files/acme_certificates.py": "It compares the served certificate with its own file.",
     "playbooks/observability.yml": "The exporter uses PostgreSQL's socket.",
     **{f"{TRAFFIC}/{name}": "The old gateway keeps its certificate." for name in ("connectivity.yml", "front.yml")},
