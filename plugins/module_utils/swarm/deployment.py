@@ -154,6 +154,8 @@ class Deployment:
         returning = [name for name in services if name not in last["links"]]
         graph = {name: [*needed, *returning] for name, needed in last["links"].items()}
         self._deploy(services, _in_order(services, graph), present, last["links"], services)
+        if not self.result["changed"]:
+            self.warn(f"Nothing was rolled back, because the last release of {self.name} is already undone.")
 
     def _require_no_restore(self) -> None:
         if any(_labels(node).get(prepared.label(self.name)) == "restoring" for node in self.cluster.nodes):

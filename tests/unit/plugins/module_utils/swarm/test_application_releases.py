@@ -34,9 +34,10 @@ def deploy(swarm, *services, only=None, ipvs=(True, True), mode="auto", **parts)
 
 
 def roll_back(swarm, check=False):
-    run = Deployment(Cluster(swarm), "shop", 60, check, lambda _warning: None)
+    warnings = []
+    run = Deployment(Cluster(swarm), "shop", 60, check, warnings.append)
     run.roll_back()
-    return run.result
+    return {**run.result, "warnings": warnings}
 
 
 def modes(swarm):
@@ -90,7 +91,8 @@ def test_a_rollback_restores_services_and_secrets_and_keeps_the_scale(swarm):
     roll_back(swarm)
     assert (sorted(swarm.services), swarm.template("api")) == (["shop_api", "shop_old"], before)
     assert [task["ServiceID"] for task in swarm.tasks] == ["shop_old"]
-    assert not roll_back(swarm)["changed"]
+    repeated = roll_back(swarm)
+    assert not repeated["changed"] and "Nothing was rolled back" in repeated["warnings"][0]
     swarm.deployment().remove(forget_volumes=False)
     assert swarm.secrets == swarm.configs == {}
 
