@@ -55,3 +55,16 @@ def test_no_registered_variable_has_the_name_of_a_play_or_task_variable():
     files = [load_yaml(CHECKOUT / name) for name in ansible_files() if name.startswith(("roles/", "playbooks/"))]
     registered = {name for name in values_of(files, "register") if isinstance(name, str)}
     assert registered & {name for names in values_of(files, "vars") for name in names} == set()
+
+
+def test_no_task_takes_all_its_arguments_from_one_template():
+    """With its default settings, Ansible warns about such a task on every run. It accepts module_defaults."""
+    files = [load_yaml(CHECKOUT / name) for name in ansible_files() if name.startswith(("roles/", "playbooks/"))]
+    lists = files + [each for key in ("tasks", "block", "rescue", "always") for each in values_of(files, key)]
+    tasks = [task for each in lists if isinstance(each, list) for task in each if isinstance(task, dict)]
+    assert [
+        task["name"]
+        for task in tasks
+        for key, value in task.items()
+        if (key == "args" or key.startswith("sutazai.platform.")) and isinstance(value, str)
+    ] == []

@@ -8,7 +8,10 @@
       register: __agent_live
 
     - name: Compare the running agent service with the inventory
-      sutazai.platform.swarm_service: "{{ __agent_service | combine({'report_problems': true}) }}"
+      sutazai.platform.swarm_service:
+        report_problems: true
+      module_defaults:
+        sutazai.platform.swarm_service: "{{ __agent_service }}"
       check_mode: true
       no_log: true
       register: __agent_pending

@@ -1,7 +1,10 @@
 ---
 # On one manager for all. The secrets are in no result that is shown; what is wrong is said by the task after it.
 - name: Compare the agent service with the desired specification
-  sutazai.platform.swarm_service: "{{ __agent_service | combine({'report_problems': true}) }}"
+  sutazai.platform.swarm_service:
+    report_problems: true
+  module_defaults:
+    sutazai.platform.swarm_service: "{{ __agent_service }}"
   check_mode: true
   no_log: true
   register: __agent_difference

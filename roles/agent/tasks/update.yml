@@ -17,7 +17,10 @@
       when: agent_autoscaled and agent_registered and not ansible_check_mode
 
     - name: Apply the agent service specification
-      sutazai.platform.swarm_service: "{{ __agent_service | combine({'report_problems': true}) }}"
+      sutazai.platform.swarm_service:
+        report_problems: true
+      module_defaults:
+        sutazai.platform.swarm_service: "{{ __agent_service }}"
       no_log: true
       register: __agent_made
 

@@ -5,14 +5,24 @@
   when: __applications_volume_types | intersect(['nfs', 'nfs4']) | length > 0
 
 - name: Copy the mounted files and the image archives
-  sutazai.platform.application_files: "{{ __applications_files_options }}"
+  sutazai.platform.application_files:
+  module_defaults:
+    sutazai.platform.application_files: "{{ __applications_files_options }}"
   register: __applications_files
 
 - name: Select the images on one manager
   run_once: true # noqa: run-once[task] - all nodes must get the same images
   block:
     - name: Build the images that the registry lacks
-      sutazai.platform.application_builds: "{{ __applications_build_options }}"
+      sutazai.platform.application_builds:
+        applications: "{{ __applications_plan }}"
+        registry: "{{ applications_registry_name }}"
+        registry_urls: "{{ __applications_registry_urls }}"
+        ca_file: "{{ applications_tls_ca_file }}"
+        logins: "{{ __applications_logins }}"
+        network: "{{ applications_build_network }}"
+        protected_directory: "{{ applications_state_directory }}"
+        timeout_seconds: "{{ applications_image_timeout_seconds }}"
       delegate_to: "{{ __applications_manager }}"
       register: __applications_built
       when: __applications_services | selectattr('build') | list | length > 0

@@ -6,7 +6,9 @@
   ignore_unreachable: true # the last task decides
   block:
     - name: Find the files that the other nodes lack
-      sutazai.platform.application_files: "{{ __applications_files_options }}"
+      sutazai.platform.application_files:
+      module_defaults:
+        sutazai.platform.application_files: "{{ __applications_files_options }}"
       delegate_to: "{{ item }}"
       loop: "{{ __applications_outside }}"
       register: __applications_other_files

@@ -8,10 +8,19 @@
   when: groups['volumes'] | default([]) | length > 0 and __applications_managers_in_play | length > 0 and __applications_release is undefined
 
 - name: Create, update or remove the services of each application
-  sutazai.platform.application_services: >-
-    {{ __applications_plan | selectattr('name', 'eq', item) | first
-       | sutazai.platform.application_deployment(__applications_all_mounts, __applications_all_images, __applications_logins[item])
-       | combine(__applications_deploy_options) }}
+  sutazai.platform.application_services:
+    wait_seconds: "{{ applications_deploy_seconds }}"
+    parallel_services: "{{ applications_parallel_services }}"
+    nodes: "{{ __applications_prepared }}"
+    release: "{{ __applications_release is defined }}"
+    endpoint_mode: "{{ applications_endpoint_mode }}"
+    ipvs: >-
+      {{ dict(ansible_play_hosts | map('extract', hostvars, 'platform_address')
+              | zip(ansible_play_hosts | map('extract', hostvars, ['__applications_files', 'ipvs']))) }}
+  module_defaults:
+    sutazai.platform.application_services: >-
+      {{ __applications_plan | selectattr('name', 'eq', item) | first
+         | sutazai.platform.application_deployment(__applications_all_mounts, __applications_all_images, __applications_logins[item]) }}
   loop: "{{ __applications_plan | sort(attribute='state') | map(attribute='name') | list }}" # absent ones first, to free their resources
   when: __applications_deploys
   register: __applications_deployed

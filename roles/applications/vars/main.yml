@@ -11,15 +11,6 @@ __applications_partial_run: >-
      or (['all', 'applications', 'application_services'] | select('in', ansible_run_tags) | list == ['application_services']
          and __applications_other_tags | difference(ansible_run_tags) | length > 0) }}
 __applications_prepared: "{{ [] if __applications_partial_run | bool else ansible_play_hosts | map('extract', hostvars, 'platform_address') | list }}"
-__applications_deploy_options:
-  wait_seconds: "{{ applications_deploy_seconds }}"
-  parallel_services: "{{ applications_parallel_services }}"
-  nodes: "{{ __applications_prepared }}"
-  release: "{{ __applications_release is defined }}"
-  endpoint_mode: "{{ applications_endpoint_mode }}"
-  ipvs: >-
-    {{ dict(ansible_play_hosts | map('extract', hostvars, 'platform_address')
-            | zip(ansible_play_hosts | map('extract', hostvars, ['__applications_files', 'ipvs']))) }}
 __applications_failures: >-
   {{ hostvars[__applications_manager]['__applications_deployed'].results | default([]) | selectattr('failed_tasks', 'defined')
      | selectattr('msg', 'defined') | list }}
@@ -51,15 +42,6 @@ __applications_logins: >-
 __applications_files_options:
   applications: "{{ __applications_plan }}"
   directory: "{{ applications_directory }}"
-  protected_directory: "{{ applications_state_directory }}"
-  timeout_seconds: "{{ applications_image_timeout_seconds }}"
-__applications_build_options:
-  applications: "{{ __applications_plan }}"
-  registry: "{{ applications_registry_name }}"
-  registry_urls: "{{ __applications_registry_urls }}"
-  ca_file: "{{ applications_tls_ca_file }}"
-  logins: "{{ __applications_logins }}"
-  network: "{{ applications_build_network }}"
   protected_directory: "{{ applications_state_directory }}"
   timeout_seconds: "{{ applications_image_timeout_seconds }}"
 __applications_built_images: >-

@@ -12,7 +12,11 @@
   when: __envoy_running is changed # noqa: no-handler it says whether they run
   block:
     - name: Enable Consul maintenance mode for the sidecars
-      sutazai.platform.consul_maintenance: "{{ __envoy_maintenance | combine({'enabled': true, 'settle_seconds': 3}) }}"
+      sutazai.platform.consul_maintenance:
+        enabled: true
+        settle_seconds: 3
+      module_defaults:
+        sutazai.platform.consul_maintenance: "{{ __envoy_maintenance }}"
       loop: "{{ __envoy_sidecars }}"
       loop_control: {loop_var: __envoy_sidecar, label: "{{ __envoy_sidecar.service }}"}
 
@@ -44,6 +48,9 @@
       when: not ansible_check_mode
 
     - name: Disable Consul maintenance mode for the sidecars
-      sutazai.platform.consul_maintenance: "{{ __envoy_maintenance | combine({'enabled': false}) }}"
+      sutazai.platform.consul_maintenance:
+        enabled: false
+      module_defaults:
+        sutazai.platform.consul_maintenance: "{{ __envoy_maintenance }}"
       loop: "{{ __envoy_sidecars }}"
       loop_control: {loop_var: __envoy_sidecar, label: "{{ __envoy_sidecar.service }}"}

@@ -1,7 +1,11 @@
 ---
 # Consul goes on naming a sidecar that takes nothing more, and its callers would get errors until its check has noticed.
 - name: Enable Consul maintenance mode for the sidecar of {{ __envoy_sidecar.service }}
-  sutazai.platform.consul_maintenance: "{{ __envoy_maintenance | combine({'enabled': true, 'settle_seconds': 3}) }}"
+  sutazai.platform.consul_maintenance:
+    enabled: true
+    settle_seconds: 3
+  module_defaults:
+    sutazai.platform.consul_maintenance: "{{ __envoy_maintenance }}"
   register: __envoy_before
 
 - name: Drain and restart the sidecar
@@ -29,9 +33,15 @@
       ansible.builtin.include_tasks: verify_one.yml
   always:
     - name: Disable Consul maintenance mode for the sidecar of {{ __envoy_sidecar.service }}
-      sutazai.platform.consul_maintenance: "{{ __envoy_maintenance | combine({'enabled': false}) }}"
+      sutazai.platform.consul_maintenance:
+        enabled: false
+      module_defaults:
+        sutazai.platform.consul_maintenance: "{{ __envoy_maintenance }}"
 
 # Before the next one's turn. One that wasn't healthy before needn't become so by this.
 - name: Wait until Consul marks the sidecar as healthy
-  sutazai.platform.consul_maintenance: >-
-    {{ __envoy_maintenance | combine({'enabled': false, 'wait_seconds': envoy_wait_seconds | int if __envoy_before.passing else 0}) }}
+  sutazai.platform.consul_maintenance:
+    enabled: false
+    wait_seconds: "{{ envoy_wait_seconds | int if __envoy_before.passing else 0 }}"
+  module_defaults:
+    sutazai.platform.consul_maintenance: "{{ __envoy_maintenance }}"

@@ -13,6 +13,9 @@
   register: __envoy_service
 
 - name: Disable the Consul maintenance mode that an interrupted sidecar restart left on
-  sutazai.platform.consul_maintenance: "{{ __envoy_maintenance | combine({'enabled': false}) }}"
+  sutazai.platform.consul_maintenance:
+    enabled: false
+  module_defaults:
+    sutazai.platform.consul_maintenance: "{{ __envoy_maintenance }}"
   loop: "{{ __envoy_sidecars }}"
   loop_control: {loop_var: __envoy_sidecar, label: "{{ __envoy_sidecar.service }}"}

@@ -17,7 +17,9 @@
     label: "{{ item.name }}"
 
 - name: Push the images to the registry
-  sutazai.platform.registry_image: "{{ __registry_publication }}"
+  sutazai.platform.registry_image:
+  module_defaults:
+    sutazai.platform.registry_image: "{{ __registry_publication }}"
   loop: "{{ __registry_images }}"
   loop_control:
     label: "{{ item.name }}"

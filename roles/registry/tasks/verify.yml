@@ -22,7 +22,9 @@
       register: __registry_without
 
     - name: Check that the registry has every configured image
-      sutazai.platform.registry_image: "{{ __registry_publication }}"
+      sutazai.platform.registry_image:
+      module_defaults:
+        sutazai.platform.registry_image: "{{ __registry_publication }}"
       check_mode: true
       loop: "{{ __registry_images }}"
       loop_control:
