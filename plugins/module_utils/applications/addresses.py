@@ -15,6 +15,7 @@ from .report import BY_HAND, Service, setting
 URL = re.compile(r"(?<![\w+])[a-z][a-z0-9+]*://[^\s\"',;]+")
 HOST_AND_PORT = re.compile(r"[\w.-]+:\d+")
 UNSUPPORTED_SCHEMES = re.compile(r"rediss|amqps|https|neo4j.*|bolt\+s.*")
+STORE_SCHEMES = re.compile(r"(rediss?|amqps?|postgres(ql)?|neo4j|bolt)(\+\w+)?")
 UNKNOWN_DATABASE = "a database that neither an init file nor postgresql.databases names"
 LOOPBACK = ("localhost", "127.0.0.1")
 
@@ -107,4 +108,9 @@ def check_loopback(service: Service) -> None:
             service.warn(
                 f"expects {owner} at {url.hostname}:{url.port} ({place}), but host ports are not published. "
                 "Use the service's name, or its route for a browser."
+            )
+        elif not owner and url.hostname in LOOPBACK and STORE_SCHEMES.fullmatch(url.scheme):
+            service.warn(
+                f"expects a data store at {url.hostname} ({place}), which is its own container. "
+                "Use the name of the store's service."
             )

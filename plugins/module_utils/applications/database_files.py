@@ -27,6 +27,7 @@ OTHER_FILES = re.compile(
 )
 SQLITE_IMAGES = ("grafana", "grafana-oss", "n8n", "open-webui", "flowise", "uptime-kuma", "gitea", "tabby")
 SQLITE_NAME = re.compile(r"sqlite|/[\w.-]+\.db$", re.IGNORECASE)
+SQL_SERVER = re.compile(r"(postgres(ql|db)?|mysql(db)?|mariadb|mssql)($|://)")
 
 
 def program(service: Service) -> str:
@@ -44,4 +45,5 @@ def of_server(service: Service, mount: Mapping[str, Any]) -> bool:
 def may_use_sqlite(service: Service, seed: str) -> bool:
     texts = [*filter(None, service.get("environment", {}).values()), *service.get("command", [])]
     texts += [f"/{name}" for name in os.listdir(seed)] if seed else []
-    return program(service) in SQLITE_IMAGES or any(map(SQLITE_NAME.search, texts))
+    by_default = program(service) in SQLITE_IMAGES and not any(map(SQL_SERVER.match, texts))
+    return by_default or any(map(SQLITE_NAME.search, texts))

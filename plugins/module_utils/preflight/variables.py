@@ -551,6 +551,8 @@ def gateway_table(inventory: Inventory) -> list[Problem]:
             except WrongTable as wrong:
                 examined[key] = [(found.what, found.where, found.remedy) for found in wrong.problems]
         for what, where, remedy in examined[key]:
+            if any(remedy == planned.what for planned in inventory.application_problems):
+                continue  # the application's plan reports the same invalid route
             origin = host.origins.get("applications" if where.startswith("applications") else "gateway_routes")
             place = f"{where} ({origin})" if origin else where
             problems.append(Problem(what, f"variable {place}", remedy, (host.name,)))

@@ -54,3 +54,21 @@ def test_each_change_of_meaning_gets_one_warning(tmp_path):
     )
     assert problems == []
     assert [phrase for phrase, text in zip(phrases, found["warnings"], strict=True) if phrase not in text] == []
+
+
+def test_a_data_store_on_loopback_gets_a_warning(tmp_path):
+    text = 'services: {api: {image: a, environment: {CACHE: "redis://:secret@localhost", OWN: "http://localhost"}}}'
+    found, problems = build(tmp_path, text)
+    (warning,) = found["warnings"]
+    assert problems == [] and "data store at localhost (CACHE)" in warning and "secret" not in warning
+
+
+def test_a_program_with_a_database_server_gets_no_warning_about_sqlite(tmp_path):
+    text = """
+    services:
+      plain: {image: gitea/gitea, volumes: [one:/data]}
+      configured: {image: gitea/gitea, volumes: [two:/data], environment: {GITEA__database__DB_TYPE: postgres}}
+    volumes: {one: {}, two: {}}
+    """
+    found, _problems = build(tmp_path, text, replicate_volumes=True)
+    assert [warning.split()[1] for warning in found["warnings"] if "SQLite" in warning] == ["plain"]

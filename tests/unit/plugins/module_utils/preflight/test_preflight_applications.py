@@ -7,6 +7,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.preflight import 
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight.model import Host, Inventory
 
 from tests.unit.plugins.module_utils.preflight.test_preflight_messages import ROUTES, gateways, run, sound, swarm
+from tests.unit.plugins.test_applications_lookup import needs_compose
 
 ABSENT = [{"name": "shop", "state": "absent"}]
 
@@ -80,6 +81,18 @@ def test_an_invalid_route_of_an_application_does_not_blame_the_gateways_file(tmp
     files.variables["applications"] = [{"name": "shop", "routes": {"api": {"check_interval_seconds": "5s"}}}]
     problems, _warnings = run(files, tmp_path)
     assert [each.where for each in problems if each.what == "A route is invalid."] == ["variable applications[shop]"]
+
+
+@needs_compose
+def test_an_invalid_route_is_reported_once(tmp_path):
+    files, compose = sound(), tmp_path / "compose.yml"
+    compose.write_text("services: {api: {image: a, ports: [80]}}")
+    gateways(gateway_routes=ROUTES)(files)
+    routes = {"api": {"body_maximum_bytes": "30MB"}}
+    files.variables["applications"] = [{"name": "shop", "compose_file": str(compose), "routes": routes}]
+    problems, _warnings = run(files, tmp_path)
+    (problem,) = [each for each in problems if "body_maximum_bytes" in each.what + each.remedy]
+    assert "service api" in problem.where
 
 
 @pytest.mark.parametrize(("settings", "count"), [({}, 1), ({"redis": {"ignore_arguments": True}}, 0)])
