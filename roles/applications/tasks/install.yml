@@ -27,10 +27,6 @@
       register: __applications_built
       when: __applications_services | selectattr('build') | list | length > 0
 
-    - name: Publish the built images
-      ansible.builtin.include_tasks: publish.yml
-      when: __applications_built.uploads | default([]) | length > 0
-
     - name: Pin the version of each image
       sutazai.platform.application_images:
         images: "{{ __applications_files.images }}"
@@ -40,6 +36,10 @@
       delegate_to: "{{ __applications_manager }}"
       register: __applications_pinned
       when: __applications_files.images | length > 0
+
+- name: Publish the built images
+  ansible.builtin.include_tasks: publish.yml
+  when: __applications_built.uploads | default([]) | length > 0
 
 - name: Pull the missing images
   sutazai.platform.application_images:

@@ -69,8 +69,7 @@
     - name: Delete the old built images from the registry
       sutazai.platform.application_registry_cleanup:
         names: "{{ __applications_plan | map(attribute='name') | list }}"
-        keep: "{{ __applications_usage.used }}"
+        keep: "{{ hostvars[__applications_manager]['__applications_usage'].used }}"
         registry: "{{ applications_registry_name }}"
       delegate_to: "{{ item }}"
-      loop: "{{ __applications_built.uploads | default([]) | map(attribute='host') | unique }}"
-      when: __applications_deploys
+      loop: "{{ __applications_uploads | map(attribute='host') | unique }}"

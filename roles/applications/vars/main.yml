@@ -44,10 +44,14 @@ __applications_files_options:
   directory: "{{ applications_directory }}"
   protected_directory: "{{ applications_state_directory }}"
   timeout_seconds: "{{ applications_image_timeout_seconds }}"
+# Each node serves its share of the registry hosts, so that Ansible works on them in parallel.
+__applications_registry_share: "{{ applications_registry_members[ansible_play_hosts.index(inventory_hostname)::ansible_play_hosts | length] }}"
+__applications_uploads: "{{ __applications_built.uploads | default([]) | selectattr('host', 'in', __applications_registry_share) | list }}"
 __applications_built_images: >-
   {%- set found = [] -%}
+  {%- set pushes = ansible_play_hosts | map('extract', hostvars) | map(attribute='__applications_pushed.results', default=[]) | flatten -%}
   {%- for image in __applications_built.images | default([]) -%}
-  {%- set copies = __applications_pushed.results | default([]) | selectattr('item.name', 'eq', image.name.partition('/')[2]) | list -%}
+  {%- set copies = pushes | selectattr('item.name', 'eq', image.name.partition('/')[2]) | list -%}
   {%- set pushed = copies | map(attribute='digest') | unique | length == 1 -%}
   {%- set _ = found.append(dict(image, id=copies[0].id, reference=image.name.rpartition(':')[0] ~ '@' ~ copies[0].digest) if pushed else image) -%}
   {%- endfor -%}
