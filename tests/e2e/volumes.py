@@ -23,6 +23,18 @@ from tests.tools.run import CHECKOUT
 MOUNT, DATA = "/srv/sutazai-volumes", "/var/lib/sutazai-volumes"
 CHECKSUMS = "cd {} && find files -type f -exec sha256sum {{}} + | sort"
 CUT_OFF = "ip route {} blackhole {}"
+BLAME = """
+import os, pathlib, struct, sys, uuid
+brick, own, number = pathlib.Path(sys.argv[1]), sys.argv[2], sys.argv[3]
+file = brick / "files/split"
+file.write_text(number)
+times = bytearray(os.getxattr(file, "trusted.glusterfs.mdata"))
+struct.pack_into(">Q", times, 25, 2_000_000_000 + int(number))  # mtime
+os.setxattr(file, "trusted.glusterfs.mdata", times)
+for other in {"copy-0", "copy-1", "copy-2"} - {own}:
+    os.setxattr(file, f"trusted.afr.{other}", struct.pack(">3I", 1, 0, 0))
+(brick / ".glusterfs/indices/xattrop" / str(uuid.UUID(bytes=os.getxattr(file, "trusted.gfid")))).touch()
+"""
 
 
 class Hosts:
@@ -204,3 +216,52 @@ def test_the_files_return_after_all_hosts_lose_power(hosts):
     hosts.assert_complete(expected)
     metrics = hosts.run(1, "systemctl start sutazai-volumes-metrics; cat /var/lib/sutazai-metrics/volumes.prom")
     assert metrics == "sutazai_volumes_connected_copies 3\nsutazai_volumes_unhealed_files 0\n"
+
+
+def test_the_manuals_remedy_ends_a_split_brain(hosts):
+    """A quorum prevents this state, so the test writes the marks with which each copy blames the others."""
+    hosts.run(0, f"echo old > {MOUNT}/files/split; sync {MOUNT}/files/split")
+    for number in hosts.members:
+        hosts.run(number, "systemctl stop sutazai-volumes-heal sutazai-volumes-brick")
+        own = hosts.run(number, "grep -om1 'copy-[0-9]' /etc/sutazai/glusterfs/brick.vol").strip()
+        hosts.run(number, f"python3 - {DATA}/brick {own} {number} <<'END'\n{BLAME}END")
+    for number in hosts.members:
+        hosts.run(number, "systemctl start sutazai-volumes-brick sutazai-volumes-heal")
+    assert "split-brain" in hosts.attempt(0, "sutazai-volumes health --wait 15").stderr
+    assert "Input/output error" in hosts.attempt(0, f"cat {MOUNT}/files/split").stderr
+    assert "/files/split - Is in split-brain" in hosts.run(0, "sutazai-volumes heal")
+    hosts.run(0, "sutazai-volumes heal latest-mtime /files/split")
+    assert hosts.run(0, f"cat {MOUNT}/files/split") == str(max(hosts.members))
+    hosts.assert_complete(hosts.files(0))
+
+
+@pytest.fixture(scope="module")
+def small_disks(hosts):
+    move = f"""systemctl stop sutazai-volumes-brick; mv {DATA} {DATA}.old; mkdir {DATA}
+        mount -t tmpfs -o size=64m,mode=700 small {DATA}; cp -a {DATA}.old/. {DATA}
+        systemctl start sutazai-volumes-brick"""
+    for number in hosts.members:
+        hosts.run(number, move)
+    hosts.run(0, "sutazai-volumes health --wait 120")
+
+
+@pytest.mark.usefixtures("small_disks")
+def test_writes_continue_with_one_full_disk_and_its_copy_catches_up(hosts):
+    full = hosts.members[0]
+    assert "No space" in hosts.attempt(full, f"cat /dev/zero > {DATA}/other").stderr
+    hosts.write(full, "one-full")
+    expected = hosts.files(full)
+    assert expected.count("one-full") == 10
+    assert hosts.attempt(0, "sutazai-volumes health").returncode
+    hosts.run(full, f"rm {DATA}/other")
+    hosts.assert_complete(expected)
+
+
+@pytest.mark.usefixtures("small_disks")
+def test_a_full_volume_rejects_writes_until_a_file_is_deleted(hosts):
+    expected = hosts.files(0)
+    assert "No space" in hosts.attempt(0, f"dd if=/dev/zero of={MOUNT}/large bs=1M count=100").stderr
+    assert hosts.files(0) == expected
+    hosts.run(0, f"rm {MOUNT}/large")
+    eventually(lambda: not hosts.attempt(0, f"echo again > {MOUNT}/small").returncode, "a write")
+    hosts.assert_complete(expected)
