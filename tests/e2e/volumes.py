@@ -28,9 +28,6 @@ import os, pathlib, struct, sys, uuid
 brick, own, number = pathlib.Path(sys.argv[1]), sys.argv[2], sys.argv[3]
 file = brick / "files/split"
 file.write_text(number)
-times = bytearray(os.getxattr(file, "trusted.glusterfs.mdata"))
-struct.pack_into(">Q", times, 25, 2_000_000_000 + int(number))  # mtime
-os.setxattr(file, "trusted.glusterfs.mdata", times)
 for other in {"copy-0", "copy-1", "copy-2"} - {own}:
     os.setxattr(file, f"trusted.afr.{other}", struct.pack(">3I", 1, 0, 0))
 (brick / ".glusterfs/indices/xattrop" / str(uuid.UUID(bytes=os.getxattr(file, "trusted.gfid")))).touch()
@@ -228,10 +225,12 @@ def test_the_manuals_remedy_ends_a_split_brain(hosts):
     for number in hosts.members:
         hosts.run(number, "systemctl start sutazai-volumes-brick sutazai-volumes-heal")
     assert "split-brain" in hosts.attempt(0, "sutazai-volumes health --wait 15").stderr
-    assert "Input/output error" in hosts.attempt(0, f"cat {MOUNT}/files/split").stderr
-    assert "/files/split - Is in split-brain" in hosts.run(0, "sutazai-volumes heal")
-    hosts.run(0, "sutazai-volumes heal latest-mtime /files/split")
-    assert hosts.run(0, f"cat {MOUNT}/files/split") == str(max(hosts.members))
+    assert hosts.attempt(0, f"cat {MOUNT}/files/split").returncode
+    listed, chosen = hosts.run(0, "sutazai-volumes heal"), hosts.members[1]
+    assert "/files/split - Is in split-brain" in listed
+    (brick,) = [word for word in listed.split() if word.startswith(hosts.settings.address(hosts.all[chosen].index))]
+    hosts.run(0, f"sutazai-volumes heal source-brick {brick} /files/split")
+    assert hosts.run(0, f"cat {MOUNT}/files/split") == str(chosen)
     hosts.assert_complete(hosts.files(0))
 
 

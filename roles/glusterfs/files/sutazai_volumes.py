@@ -9,6 +9,7 @@ import re
 import subprocess
 import sys
 import sysconfig
+import tempfile
 import time
 from pathlib import Path
 
@@ -77,6 +78,16 @@ def health(quorum_only: bool, wait_seconds: int, heal_seconds: int) -> int:
     return 0
 
 
+def heal_files(choice: list[str]) -> int:
+    """glfsheal needs these options to resolve a split-brain, but sets them only for the names that glusterd uses."""
+    options = ["data-self-heal on", "metadata-self-heal on", "entry-self-heal on", "background-self-heal-count 0"]
+    heading = "type cluster/replicate"
+    with tempfile.NamedTemporaryFile("w") as file:
+        file.write(Path(VOLUME_FILE).read_text().replace(heading, "\n    option ".join([heading, *options])))
+        file.flush()
+        return subprocess.call([GLFSHEAL, "volumes", *choice, "volfile-path", file.name if choice else VOLUME_FILE])
+
+
 def write_metrics(brick: Path | None) -> None:
     lines = [f"sutazai_volumes_connected_copies {connected_copies()}\n"]
     if brick and (index := brick / ".glusterfs/indices/xattrop").is_dir():
@@ -110,14 +121,14 @@ def main() -> int:
     check.add_argument("--wait", type=int, default=0, metavar="SECONDS", help="time to wait for any problem")
     check.add_argument("--heal-wait", type=int, default=0, metavar="SECONDS", help="time to wait for self-heal")
     heal = commands.add_parser("heal", help="list the files that differ between the copies, or resolve a split-brain")
-    heal.add_argument("choice", nargs="*", help="latest-mtime FILE, or source-brick BRICK FILE")
+    heal.add_argument("choice", nargs="*", help="source-brick BRICK FILE keeps only the version on that brick")
     commands.add_parser("metrics", help="write the metrics for Prometheus").add_argument("--brick", type=Path)
     commands.add_parser("unmount", help="unmount the volumes and kill the containers that use them")
     given = parser.parse_args()
     if given.command == "health":
         return health(given.quorum_only, given.wait, given.heal_wait)
     if given.command == "heal":
-        return subprocess.call([GLFSHEAL, "volumes", *given.choice, "volfile-path", VOLUME_FILE])
+        return heal_files(given.choice)
     if given.command == "metrics":
         write_metrics(given.brick)
     else:
