@@ -4,6 +4,7 @@ glusterfs_clients: "{{ groups['swarm_managers'] | default([]) + groups['agents']
 glusterfs_data_directory: /var/lib/sutazai-volumes
 glusterfs_ping_timeout_seconds: 10
 glusterfs_reserve_percent: 5
+glusterfs_cache_metadata: false
 glusterfs_new_disks: ""
 glusterfs_wait_seconds: 90
 glusterfs_heal_seconds: 3600

@@ -29,6 +29,12 @@ argument_specs:
         description: Writes fail when less than this part of the disk is free, in percent.
         type: int
         default: 5
+      glusterfs_cache_metadata:
+        description: >-
+          Whether each node caches file names and attributes for one second. Small files are faster, but a node can see another node's change one second
+          late, even under a lock. A change applies at the node's next reboot.
+        type: bool
+        default: false
       glusterfs_new_disks:
         description: The members whose copies are lost, separated by commas. Pass it with C(-e) for one run.
         type: str

@@ -12,6 +12,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.volumes import di
 from ansible_collections.sutazai.platform.plugins.module_utils.volumes.members import layout
 
 from tests.quality.project import CHECKOUT
+from tests.unit.roles.rendering import Role
 
 PROGRAM = runpy.run_path(str(CHECKOUT / "roles/glusterfs/files/sutazai_volumes.py"))
 NEW = {"members": [], "served_before": False, "mounted_before": False}
@@ -130,3 +131,10 @@ def test_storage_changes_only_on_request_and_never_to_an_empty_volume(volume, tm
     assert moves.planned([volume], tmp_path, [], local, []) == []
     with pytest.raises(moves.MoveError, match="no longer replicated"):
         moves.planned([{**volume, "storage": "local"}], tmp_path, [], local, [])
+
+
+@pytest.mark.parametrize(("settings", "seconds"), [({}, 0), ({"glusterfs_cache_metadata": "yes"}, 1)])
+def test_the_mount_caches_metadata_only_on_request(settings, seconds):
+    role = Role("glusterfs", {}, daemon="client", **settings)
+    unit = role.expression("{{ lookup('sutazai.platform.template', 'daemon.service.j2') }}")
+    assert f" --attribute-timeout={seconds} --entry-timeout={seconds} " in unit
