@@ -55,6 +55,7 @@ class Shop:
         self.swarm = Mock(is_held=False, constraints={}, ready=set())
         self.swarm.requiring.return_value = self.swarm.labelled.return_value = self.swarm.starting.return_value = set()
         self.swarm.mark.side_effect = lambda value: setattr(self.swarm, "is_held", value != "true")
+        self.swarm.hold.side_effect = lambda: self.swarm.mark("restoring")
         self.swarm.resume.side_effect = lambda: self.swarm.mark("true")
         variables = {
             "inventory_hostname": "node-1",

@@ -141,7 +141,7 @@ class Restore(Application):
 
     def hold(self) -> Result:
         if self.leads:
-            swarm.Deployed(self.name).mark(swarm.RESTORING)
+            swarm.Deployed(self.name).hold()
         return {}
 
     def drain(self) -> Result:

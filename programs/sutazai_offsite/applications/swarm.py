@@ -18,6 +18,7 @@ APPLICATION = "sutazai.application"
 RESTORING = "restoring"
 LOST = "lost"
 REPLICAS = "sutazai.restore-replicas"
+UPDATE = ("docker", "service", "update", "--detach", "--no-resolve-image")
 
 
 class Node(NamedTuple):
@@ -103,16 +104,28 @@ class Deployed:
         for node in self.labelled(self.label):
             run("docker", "node", "update", f"--label-add={self.label}={value}", node)
 
-    def resume(self) -> None:
-        """The first node with the label would get all waiting tasks, so none may wait. A label keeps each count."""
-        update, counts = ("docker", "service", "update", "--detach", "--no-resolve-image"), {}
+    def scale_to_zero(self) -> dict[str, str]:
+        """Returns each service's earlier number of replicas, which a label keeps for later calls."""
+        counts = {}
         for spec in (each["Spec"] for each in inspect("service", list(self.constraints))):
-            if count := spec["Labels"].get(REPLICAS) or spec["Mode"].get("Replicated", {}).get("Replicas"):
-                run(*update, "--replicas=0", f"--label-add={REPLICAS}={count}", spec["Name"])
-                counts[spec["Name"]] = count
+            replicas = spec["Mode"].get("Replicated", {}).get("Replicas")
+            if count := spec["Labels"].get(REPLICAS) or replicas:
+                counts[spec["Name"]] = str(count)
+            if replicas:
+                run(*UPDATE, "--replicas=0", f"--label-add={REPLICAS}={count}", spec["Name"])
+        return counts
+
+    def hold(self) -> None:
+        """A task that Swarm moves to a node while that node's label changes can keep running there."""
+        self.mark(RESTORING)
+        self.scale_to_zero()
+
+    def resume(self) -> None:
+        """The first node with the label would get all waiting tasks, so none may wait."""
+        counts = self.scale_to_zero()
         self.mark("true")
         for name, count in counts.items():
-            run(*update, f"--replicas={count}", f"--label-rm={REPLICAS}", name)
+            run(*UPDATE, f"--replicas={count}", f"--label-rm={REPLICAS}", name)
 
     def starting(self) -> list[str]:
         """The services that lack replicas. Docker's own count includes the tasks of a node that is down."""

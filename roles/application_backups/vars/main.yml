@@ -76,10 +76,12 @@ __application_backups_repository_units:
       - "{{ __application_backups_library }}/sutazai_offsite/applications/server.py"
 
 # After the command of tasks/step.yml: each host's result. A host that has crashed or left the play has a problem too.
+# A failed host is no longer in ansible_play_hosts, but still runs the clean-up step.
 __application_backups_outcome: >-
   {%- set outcome = {} -%}
   {%- for host in __application_backups_members -%}
-    {%- set run = hostvars[host]['__application_backups_command'] if host in ansible_play_hosts else {} -%}
+    {%- set last = hostvars[host]['__application_backups_command'] | default({}) -%}
+    {%- set run = last if host in ansible_play_hosts or __application_backups_step.key in last.cmd | default([]) else {} -%}
     {%- set reason = run.stderr | default(run.msg, true) | default('The host has left the run.', true) -%}
     {%- set _ = outcome.update({host: run.stdout | from_json if run.stdout | default('') else {'problems': [reason]}}) -%}
   {%- endfor -%}
