@@ -101,3 +101,37 @@ def test_the_exporter_reports_the_time_of_the_backup(restoring, tmp_path):
     upkeep.publish({"directory": tmp_path, "applications": ["shop"]}, restoring.catalog.backups(json.dumps(saved(2))))
     (marker,) = tmp_path.glob("newest/shop.*")
     assert runpy.run_path(str(ROLES / "exporter/files/host_metrics.py"))["backup_time"](str(marker)) == 86400
+
+
+def test_a_held_service_has_no_replicas_and_keeps_its_number_through_a_second_restore(restoring, monkeypatch):
+    mode, labels = {"Replicas": 3}, {}
+    service = {"Spec": {"Name": "shop_api", "TaskTemplate": {}, "Labels": labels, "Mode": {"Replicated": mode}}}
+
+    def docker(*arguments):
+        options = dict(each.split("=", 1) for each in arguments if "=" in each)
+        mode["Replicas"] = int(options.get("--replicas", mode["Replicas"]))
+        labels.update([options["--label-add"].split("=")] if "--label-add" in options else [])
+        labels.pop(options.get("--label-rm"), None)
+        return ""
+
+    monkeypatch.setattr(restoring.swarm, "run", docker)
+    monkeypatch.setattr(restoring.swarm, "inspect", lambda kind, _: [service] if kind == "service" else [])
+    for _restore in range(2):
+        restoring.swarm.Deployed("shop").hold()
+        assert mode == {"Replicas": 0}
+        mode["Replicas"] = 1  # the autoscaler's minimum
+    restoring.swarm.Deployed("shop").resume()
+    assert (mode, labels) == ({"Replicas": 3}, {})
+
+
+def test_a_failed_host_reports_its_clean_up_but_no_earlier_result():
+    hostvars = {
+        host: {"__application_backups_command": {"cmd": ["program", step], "stdout": '{"lines": ["done"]}'}}
+        for host, step in (("failed", "finish"), ("gone", "drain"))
+    }
+    state = {"__application_backups_members": list(hostvars), "__application_backups_step": {"key": "finish"}}
+    role = Role("application_backups", {}, hostvars=hostvars, ansible_play_hosts=[], **state)
+    assert role.value("__application_backups_outcome") == {
+        "failed": {"lines": ["done"]},
+        "gone": {"problems": ["The host has left the run."]},
+    }
