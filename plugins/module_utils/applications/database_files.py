@@ -45,5 +45,6 @@ def of_server(service: Service, mount: Mapping[str, Any]) -> bool:
 def may_use_sqlite(service: Service, seed: str) -> bool:
     texts = [*filter(None, service.get("environment", {}).values()), *service.get("command", [])]
     texts += [f"/{name}" for name in os.listdir(seed)] if seed else []
-    by_default = program(service) in SQLITE_IMAGES and not any(map(SQL_SERVER.match, texts))
-    return by_default or any(map(SQLITE_NAME.search, texts))
+    # Open WebUI keeps its vectors in SQLite even if it has a database server.
+    uses_server = program(service) != "open-webui" and any(map(SQL_SERVER.match, texts))
+    return (program(service) in SQLITE_IMAGES and not uses_server) or any(map(SQLITE_NAME.search, texts))

@@ -68,7 +68,8 @@ def test_a_program_with_a_database_server_gets_no_warning_about_sqlite(tmp_path)
     services:
       plain: {image: gitea/gitea, volumes: [one:/data]}
       configured: {image: gitea/gitea, volumes: [two:/data], environment: {GITEA__database__DB_TYPE: postgres}}
+      vectors: {image: open-webui, volumes: [two:/data], environment: {DATABASE_URL: "postgresql://db/a"}}
     volumes: {one: {}, two: {}}
     """
     found, _problems = build(tmp_path, text, replicate_volumes=True)
-    assert [warning.split()[1] for warning in found["warnings"] if "SQLite" in warning] == ["plain"]
+    assert [warning.split()[1] for warning in found["warnings"] if "SQLite" in warning] == ["plain", "vectors"]
