@@ -233,7 +233,7 @@ SUITES = {
         lambda: with_environment({"SIZE": "full", "LAB_MORE_HOSTS": ""}, program("airgap")),
     ),
     "volumes": Suite(
-        "Four hosts: GlusterFS through locks, a partition, killed hosts, lost disks, a new member and a new CA",
+        "Four hosts: GlusterFS through locks, a partition, a split-brain, killed hosts, lost and full disks, and a new CA",
         ("roles/glusterfs", "plugins/*glusterfs*", "plugins/module_utils/volumes/members.py", "tests/e2e/volumes.py"),
         [],
         lambda: [pytest("the replicated file system", "-sx", "tests/e2e/volumes.py", show=True)],
