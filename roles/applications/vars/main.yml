@@ -45,7 +45,7 @@ __applications_files_options:
   protected_directory: "{{ applications_state_directory }}"
   timeout_seconds: "{{ applications_image_timeout_seconds }}"
 # Each node serves its share of the registry hosts, so that Ansible works on them in parallel.
-__applications_registry_share: "{{ applications_registry_members[ansible_play_hosts.index(inventory_hostname)::ansible_play_hosts | length] }}"
+__applications_registry_share: "{{ applications_registry_members[ansible_play_hosts.index(inventory_hostname) :: ansible_play_hosts | length] }}"
 __applications_uploads: "{{ __applications_built.uploads | default([]) | selectattr('host', 'in', __applications_registry_share) | list }}"
 __applications_built_images: >-
   {%- set found = [] -%}
