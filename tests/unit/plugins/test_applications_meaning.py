@@ -72,4 +72,5 @@ def test_a_program_with_a_database_server_gets_no_warning_about_sqlite(tmp_path)
     volumes: {one: {}, two: {}}
     """
     found, _problems = build(tmp_path, text, replicate_volumes=True)
-    assert [warning.split()[1] for warning in found["warnings"] if "SQLite" in warning] == ["plain", "vectors"]
+    (warning,) = [each for each in found["warnings"] if "SQLite" in each]
+    assert [name for name in ("plain", "configured", "vectors") if name in warning] == ["plain", "vectors"]
