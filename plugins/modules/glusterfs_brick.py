@@ -33,6 +33,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 members: {description: "The recorded hosts by position, or an empty list without a brick.", returned: success, type: list, elements: str}
+has_fuse: {description: Whether the host has the FUSE device., returned: success, type: bool}
 served_before: {description: Whether the brick's unit is installed., returned: success, type: bool}
 mounted_before: {description: Whether the mount's unit is installed., returned: success, type: bool}
 """
@@ -126,6 +127,7 @@ def main() -> None:
     module.exit_json(
         changed=bool(given["members"]),
         members=[name for name, _address in recorded],
+        has_fuse=os.path.exists("/dev/fuse"),
         served_before=(UNITS / "sutazai-volumes-brick.service").exists(),
         mounted_before=(UNITS / "sutazai-volumes.service").exists(),
     )

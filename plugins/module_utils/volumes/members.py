@@ -43,6 +43,9 @@ def _problem(members: Sequence[str], found: Found, run: Collection[str], new_dis
 
 def layout(members: Sequence[str], found: Found, run: Collection[str], new_disks: Collection[str]) -> dict[str, Any]:
     """`found` has glusterfs_brick's result for each reachable host, and `run` the hosts that this run changes."""
+    if lacking := [name for name in run if found.get(name, {}).get("has_fuse") is False]:
+        remedy = "Run `modprobe fuse` there, or give the container that device."
+        return {"problem": f"Replicated volumes need /dev/fuse on {', '.join(lacking)}. {remedy}"}
     if problem := _problem(members, found, run, new_disks):
         return {"problem": f"{problem} {MANUAL}"}
     sources = [name for name in members if found.get(name, {}).get("members")]

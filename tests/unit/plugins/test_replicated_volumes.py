@@ -138,3 +138,9 @@ def test_the_mount_caches_metadata_only_on_request(settings, seconds):
     role = Role("glusterfs", {}, daemon="client", **settings)
     unit = role.expression("{{ lookup('sutazai.platform.template', 'daemon.service.j2') }}")
     assert f" --attribute-timeout={seconds} --entry-timeout={seconds} " in unit
+
+
+def test_a_host_without_fuse_is_rejected():
+    found = {name: {**NEW, "has_fuse": name != "d"} for name in "abcd"}
+    assert "/dev/fuse on d." in layout("abc", found, "abcd", [])["problem"]
+    assert layout("abc", found, "abc", [])["problem"] == ""
