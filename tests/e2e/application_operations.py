@@ -153,3 +153,4 @@ def test_removal_leaves_no_service_or_network(graph, manager):
     assert replicas(manager, "graph_") == ""
     assert "graph_" not in manager.run("docker network ls")
     assert replicas(manager, "shop_api") == "2/2"
+    play("gateway.yml")  # removes the route, which would fail the gateways' check in later tests
