@@ -130,6 +130,7 @@ def environment(extra: Mapping[str, str]) -> dict[str, str]:
         "ANSIBLE_INJECT_FACT_VARS": "false",
         "ANSIBLE_NOCOLOR": "1",
         "ANSIBLE_TIMEOUT": "120",  # as for the lab: lab/converge.py
+        "ARGS": "",  # pytest's command line has them, and the lab would pass them to ansible-playbook
         "NO_COLOR": "1",
         "PY_COLORS": "0",
         "LC_ALL": "C.UTF-8",

@@ -172,7 +172,8 @@ def quick_lanes() -> list[list[Part]]:
 
 def ci_lanes(only: Collection[str] = ()) -> list[list[Part]]:
     """The lanes of `make ci`, or of some of its stages. An idle platform uses CPU time, so the local tests come first."""
-    test = Step("make test without privileges", [PYTHON, "-m", "tests.tools.unprivileged", "make", "test"], show=True)
+    command = [PYTHON, "-m", "tests.tools.unprivileged", "make", "test"]
+    test = Step("make test without privileges", command, {"ARGS": shlex.join(extra())}, show=True)
     modules = Step("validate-modules", [*SANITY.argv, "--test", "validate-modules"])
     tested, prepared = f"test: {test.name}", f"loopback: {RUNTIME_VENV.name}"
     unit = pytest("slower unit tests", *marked("ci", "tests/quality", "tests/unit"))

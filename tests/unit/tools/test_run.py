@@ -45,6 +45,11 @@ def test_a_failure_ends_the_other_lane_and_shows_its_last_lines():
     assert said.endswith("\n0 passed, 1 failed")
 
 
+def test_arguments_for_pytest_do_not_reach_the_labs_playbook(monkeypatch):
+    monkeypatch.setenv("ARGS", "-k one")
+    assert run_stage("a", [python("lab", "import os; assert not os.environ.get('ARGS')")], Run())
+
+
 def test_keep_going_runs_all_the_rest():
     run = Run(keep_going=True)
     run_lanes([[Part("a", lambda: [FAILS, PASSES])], [Part("b", lambda: [PASSES])]], run)
