@@ -96,7 +96,7 @@ def test_roles_find_their_programs(project):
     roles = project / "collections/ansible_collections/sutazai/platform/roles"
     for role, variable in (("neo4j", "__neo4j_standby_modules"), ("offsite", "__offsite_program_files")):
         found = {Path(file["path"]).name for file in Role(role, {}, role_path=str(roles / role)).value(variable)}
-        assert found == {"__main__.py", *(path.name for path in CHECKOUT.glob(f"programs/*{role}*/*.py"))}
+        assert found == {"__main__.py", *(path.name for path in CHECKOUT.glob(f"programs/*{role}*/**/*.py"))}
 
 
 def test_an_inventory_is_made_and_checked_from_there(project):

@@ -18,7 +18,8 @@ def platform_of(directory, groups):
     made = Platform(
         directory, "scale_agents", groups, {"preflight_inventory": ""}
     )  # these inventories have no applications
-    for role in ("applications", *(f"application_{part}" for part in ("network", "proxy", "postgresql", "redis"))):
+    parts = ("network", "proxy", "postgresql", "redis", "backups")
+    for role in ("applications", "glusterfs", *(f"application_{part}" for part in parts)):
         made.write(f"roles/{role}/tasks/main.yml", [])
     for name in ("remove", "forget"):  # one host does it for all
         made.write(f"roles/swarm/tasks/{name}.yml", [{**made.note(name), "run_once": True}])
@@ -28,7 +29,7 @@ def platform_of(directory, groups):
     for role in ("firewall", "registry", "docker", "runtime", "registrar", "agent", "autoscaler", "flower"):
         made.write(f"roles/{role}/tasks/main.yml", [])
     made.write("roles/celery/tasks/main.yml", [made.note("work {{ inventory_hostname }}")])
-    for role in ("registrar", "agent", "runtime", "celery", "autoscaler", "flower"):
+    for role in ("registrar", "agent", "runtime", "celery", "autoscaler", "flower", "application_backups"):
         made.write(f"roles/{role}/tasks/verify.yml", [])
     for role in ("registrar", "celery", "autoscaler", "flower"):
         made.write(f"roles/{role}/tasks/retire.yml", [made.note(f"retire {role} {{{{ inventory_hostname }}}}")])
@@ -91,7 +92,8 @@ def test_the_others_take_over_before_workers_end_and_the_registrar_sees_the_cont
 
 def test_a_refusal_ends_the_run_before_anybody_leaves(platform):
     platform.write("roles/swarm/tasks/remove.yml", [{"name": "Refuse", "ansible.builtin.fail": {"msg": "no majority"}}])
-    assert platform.run().returncode != 0
+    done = platform.run()
+    assert done.returncode != 0 and "no majority" in done.stdout
     assert [line for line in platform.noted() if not line.startswith(("join", "work"))] == []
 
 
