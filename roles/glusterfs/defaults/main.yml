@@ -1,6 +1,7 @@
 ---
 glusterfs_members: "{{ groups['volumes'] }}"
-glusterfs_clients: "{{ groups['swarm_managers'] | default([]) + groups['agents'] | default([]) }}"
+# A brick disconnects an unlisted client at once, and a leaving node needs its mount until it is drained.
+glusterfs_clients: "{{ ['swarm_managers', 'agents', 'swarm_managers_removed', 'agents_removed'] | select('in', groups) | map('extract', groups) | flatten }}"
 glusterfs_data_directory: /var/lib/sutazai-volumes
 glusterfs_ping_timeout_seconds: 10
 glusterfs_reserve_percent: 5

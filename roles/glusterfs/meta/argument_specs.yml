@@ -16,7 +16,7 @@ argument_specs:
         description: The other hosts that may mount the volume. Root on these hosts can read and change all files.
         type: list
         elements: str
-        default: "{{ groups['swarm_managers'] | default([]) + groups['agents'] | default([]) }}"
+        default: "{{ ['swarm_managers', 'agents', 'swarm_managers_removed', 'agents_removed'] | select('in', groups) | map('extract', groups) | flatten }}"
       glusterfs_data_directory:
         description: The directory for this host's copy, on XFS or ext4. Only root can enter it.
         type: path
