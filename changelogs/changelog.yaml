@@ -43,6 +43,7 @@ releases:
         - The migration's PostgreSQL subscriptions verify the other server.
       bugfixes:
         - Redis keeps the writes of transactions and scripts when it loads its AOF. Before, a restart of all its hosts lost the recent ones.
+        - During ``scale``, the model servers and Chroma no longer reject a host in ``agents_removed`` whose workers still run.
         - Offline bundles no longer lack three exporters, and the packages that an earlier build had left in ``bundle_cache``.
         - Preflight no longer treats files such as ``host_vars/db.example.com.yml`` as examples, which rejected their secrets and templates.
         - A Consul snapshot is retried after any error except a rejected token, so an election no longer fails the backup.

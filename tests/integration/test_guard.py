@@ -70,9 +70,10 @@ class Guard:
 
     def start(self) -> subprocess.Popen:
         manual_port = self.manual.getsockname()[1]
+        groups = {"agents": ["agent-1"], "agents_removed": ["leaving-1"], "redis_removed": ["redis-1"]}
         role = Role(
             "guard",
-            {"platform_address": "127.0.0.1", "inventory_hostname": "memory-1", "groups": {"agents": ["agent-1"]}},
+            {"platform_address": "127.0.0.1", "inventory_hostname": "memory-1", "groups": groups},
             guard_name="traces",
             guard_port=self.port,
             guard_tls_ca_file=f"{self.directory}/ca.crt",
@@ -189,6 +190,8 @@ def test_each_path_is_for_whom_its_rule_names(guard, path, nobody, operator, age
         ("/CN=agent-1", 200),  # as the release issued it
         ("/CN=agent-9/OU=agents", 200),  # joined after the proxy's last update
         ("/CN=memory-1", 200),
+        ("/CN=leaving-1", 200),
+        ("/CN=redis-1", 403),
         ("/CN=monitoring-1", 403),
         ("/CN=agent-10", 403),
         ("/CN=agents", 403),

@@ -44,7 +44,8 @@ argument_specs:
           host_groups:
             description: >-
               Limits C(hosts) to the members of these inventory groups and the proxy's own host. The proxy identifies a host by the subject of its
-              certificate. If omitted, every host of the platform has access.
+              certificate. A host in a group's C(_removed) group keeps its access, because it works until it is drained.
+              If omitted, every host of the platform has access.
             type: list
             elements: str
           queued:
