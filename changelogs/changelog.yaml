@@ -41,6 +41,7 @@ releases:
         - With Fabio 1.7.3, a double-encoded path could reach a service that the gateway had not authorized.
         - docker - the role installs ``apparmor`` where the kernel enables it. Without the package, containers ran unconfined.
         - The migration's PostgreSQL subscriptions verify the other server.
+        - A node that ``scale`` removes no longer keeps the applications' store passwords and mounted files.
       bugfixes:
         - Redis keeps the writes of transactions and scripts when it loads its AOF. Before, a restart of all its hosts lost the recent ones.
         - During ``scale``, the model servers and Chroma no longer reject a host in ``agents_removed`` whose workers still run.

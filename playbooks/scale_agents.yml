@@ -41,12 +41,20 @@
   ignore_unreachable: true
   vars:
     __nodes: {removed: [swarm_managers_removed, agents_removed], stay: [swarm_managers, agents]}
-    __parts: # the registrar last, which sees the containers end
+    __parts: # the registrar and the applications' stores are needed until the last container has stopped
       - {role: celery, part: retire, removed: [agents_removed], stay: [agents]}
       - {role: flower, part: retire, removed: [flower_removed], stay: [flower]}
       - "{{ {'role': 'autoscaler', 'part': 'retire'} | combine(__nodes) }}"
       - "{{ {'role': 'swarm', 'part': 'leave'} | combine(__nodes) }}"
       - "{{ {'role': 'registrar', 'part': 'retire'} | combine(__nodes) }}"
+      - "{{ {'role': 'applications', 'part': 'retire'} | combine(__nodes) }}"
+      - "{{ {'role': 'application_proxy', 'part': 'retire'} | combine(__nodes) }}"
+      - "{{ {'role': 'application_postgresql', 'part': 'retire'} | combine(__nodes) }}"
+      - {role: glusterfs, part: retire, removed: "{{ __nodes.removed }}", stay: "{{ __nodes.stay + ['volumes'] }}"}
+      - role: application_backups
+        part: retire
+        removed: "{{ __nodes.removed }}"
+        stay: "{{ __nodes.stay + ['backup', 'postgresql', 'application_redis'] }}"
   tasks:
     - name: Test the connection to the host
       ansible.builtin.ping:

@@ -46,6 +46,14 @@
         name: sutazai.platform.patroni
         tasks_from: retire
       when: __scale_setup.ansible_facts is defined
+    - name: Stop the applications' backups on a host that has no other data of theirs
+      ansible.builtin.include_role:
+        name: sutazai.platform.application_backups
+        tasks_from: retire
+      when:
+        - __scale_setup.ansible_facts is defined
+        - group_names | intersect(['backup', 'application_redis']) | length == 0
+        - group_names | select('match', '(swarm_managers|agents)(_removed)?$') | list | length == 0 # scale_agents.yml handles these
 
 - name: Delete the records of the removed members and verify PostgreSQL
   hosts: postgresql

@@ -218,15 +218,74 @@ def test_a_password_rotation_fails_no_request(platform, component):
     wait_until_healthy()
 
 
-def test_growth_to_five_hosts_fails_no_request(platform):
+@contextlib.contextmanager
+def edited_hosts():
     path = LAB.inventory / "hosts.yml"
     hosts = yaml.safe_load(path.read_text())
-    for name, index in NEW_HOSTS.items():
-        hosts["all"]["hosts"][name] = {"platform_address": LAB.address(index)}
-        for group in GROWING_GROUPS:
-            hosts["all"]["children"][group]["hosts"][name] = None
+    yield hosts["all"]
     path.write_text(yaml.safe_dump(hosts, sort_keys=False))
+
+
+def add_hosts(indexes: dict[str, int], groups: tuple[str, ...]) -> None:
+    with edited_hosts() as everything:
+        for name, index in indexes.items():
+            everything["hosts"][name] = {"platform_address": LAB.address(index)}
+            for group in groups:
+                everything["children"][group]["hosts"][name] = None
     subprocess.run(["env", "SIZE=small", sys.executable, "-m", "lab", "hosts"], cwd=CHECKOUT, check=True)
+
+
+#: Each command succeeds while its host has that part of the access to the applications' data.
+APPLICATION_ACCESS = {
+    "mount": "ls /srv/sutazai-volumes/blog",
+    "mount at boot": "systemctl is-enabled sutazai-volumes",
+    "backup timer": "systemctl is-enabled sutazai-application-backups-scheduled.timer",
+    "backup password": "ls /etc/sutazai/application-backups/settings.json",
+    "store proxy": "systemctl is-active sutazai-guard-applications",
+    "store passwords": "ls /etc/sutazai/guard/applications.cfg",
+    "PgBouncer": "pgrep pgbouncer",
+    "database passwords": "ls /etc/sutazai/application-postgresql/*/userlist.txt",
+    "mounted files": "ls /var/lib/sutazai-applications/shop",
+}
+
+
+def test_a_removed_node_loses_its_access_to_the_applications(platform):
+    def succeeds(command: str) -> bool:
+        argv = ["docker", "exec", LAB.container(name), "sh", "-c", command]
+        return subprocess.run(argv, capture_output=True, check=False).returncode == 0
+
+    def access() -> list[str]:
+        return [part for part, command in APPLICATION_ACCESS.items() if succeeds(command)]
+
+    name, text = "node-6", uuid.uuid4().hex
+    application_data(platform, text)
+    add_hosts({name: 106}, ("agents",))
+    play("scale.yml")
+    assert access() == list(APPLICATION_ACCESS)
+    with edited_hosts() as everything:
+        everything["children"]["agents_removed"] = {
+            "hosts": {name: everything["children"]["agents"]["hosts"].pop(name)}
+        }
+    with clients(timeout_seconds=60, memory=platform.has_memory) as ledger:
+        ledger.wait_for_service()
+        play("scale_agents.yml")
+        ledger.wait_for_service()
+    print(f"\nremoval of a node: {ledger.figures()}")
+    assert (ledger.losses(), ledger.failed, access()) == ({}, [], [])
+
+    member = platform.group("volumes")[0].address
+    probes = [f"timeout 5 bash -c ': </dev/tcp/{member}/{port}'" for port in (24011, 8433, 5432)]
+    assert all(map(succeeds, probes))
+    with edited_hosts() as everything:
+        del everything["children"]["agents_removed"], everything["hosts"][name]
+    play("firewall.yml")
+    assert not any(map(succeeds, probes))
+    docker("stop", name)
+    assert [store for store, seen in application_data(platform, "later").items() if text not in seen] == []
+
+
+def test_growth_to_five_hosts_fails_no_request(platform):
+    add_hosts(NEW_HOSTS, GROWING_GROUPS)
     with clients(timeout_seconds=60, memory=platform.has_memory) as ledger:
         ledger.wait_for_service()
         play("scale.yml")

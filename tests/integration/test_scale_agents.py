@@ -12,6 +12,7 @@ STAYING = {"swarm_managers": ["m-1", "m-2", "m-3"], "agents": ["a-1", "m-4"]}
 # m-4 was a manager and stays as an agent; m-1 was an agent, too; m-5 and a-2 go. f-1 had Flower and stays a host.
 LEAVING = {"swarm_managers_removed": ["m-4", "m-5"], "agents_removed": ["a-2", "m-1"], "flower_removed": ["f-1"]}
 STAY_AS_WELL = {"flower": ["m-2"]}
+APPLICATION_ROLES = ("applications", "application_proxy", "application_postgresql", "glusterfs", "application_backups")
 
 
 def platform_of(directory, groups):
@@ -31,7 +32,7 @@ def platform_of(directory, groups):
     made.write("roles/celery/tasks/main.yml", [made.note("work {{ inventory_hostname }}")])
     for role in ("registrar", "agent", "runtime", "celery", "autoscaler", "flower", "application_backups"):
         made.write(f"roles/{role}/tasks/verify.yml", [])
-    for role in ("registrar", "celery", "autoscaler", "flower"):
+    for role in ("registrar", "celery", "autoscaler", "flower", *APPLICATION_ROLES):
         made.write(f"roles/{role}/tasks/retire.yml", [made.note(f"retire {role} {{{{ inventory_hostname }}}}")])
     made.write("roles/docker/vars/main.yml", {"__docker_service": {"restart_needed": False}})
     made.write("roles/celery/vars/main.yml", {"__celery_service": {"restart_needed": False}})
@@ -88,6 +89,25 @@ def test_the_others_take_over_before_workers_end_and_the_registrar_sees_the_cont
     where = {line: number for number, line in enumerate(log)}
     assert max(where["work a-1"], where["work m-4"]) < where["remove"] < where["retire celery a-2"]
     assert where["retire autoscaler m-5"] < where["leave m-5"] < where["retire registrar m-5"] < where["forget"]
+
+
+def test_a_removed_node_loses_its_access_to_the_applications_after_it_has_left(platform):
+    done = platform.run()
+    assert done.returncode == 0, done.stdout[-3000:] + done.stderr
+    log = platform.noted()
+    for role in APPLICATION_ROLES:
+        assert retired(platform, role) == ["a-2", "m-5"]
+        assert log.index("leave a-2") < log.index(f"retire {role} a-2")
+
+
+def test_a_removed_node_keeps_what_its_other_groups_need(tmp_path):
+    made = platform_of(tmp_path, {**STAYING, **LEAVING, "volumes": ["a-2"], "postgresql": ["m-5"]})
+    made.write("roles/glusterfs/tasks/verify.yml", [])
+    made.write("roles/glusterfs/vars/main.yml", {"__glusterfs_service": {"restart_needed": False}})
+    done = made.run()
+    assert done.returncode == 0, done.stdout[-3000:] + done.stderr
+    assert (retired(made, "glusterfs"), retired(made, "application_backups")) == (["m-5"], ["a-2"])
+    assert retired(made, "application_proxy") == ["a-2", "m-5"]
 
 
 def test_a_refusal_ends_the_run_before_anybody_leaves(platform):

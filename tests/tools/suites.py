@@ -164,10 +164,10 @@ SUITES = {
         lambda: named_files("disasters"),
     ),
     "growth": Suite(
-        "Three hosts under load: scaling out to five hosts",
+        "Three hosts under load: scaling out to five hosts, and the removal of a node with applications",
         PLATFORM,
         THREE_HOSTS,
-        lambda: [under_load("growth to five hosts", "growth")],
+        lambda: [under_load("growth to five hosts", "growth"), under_load("a node is removed", "removed_node")],
     ),
     "application-data": Suite(
         "Three hosts and a bucket: releases, restores of one application, moved volumes, and jobs on killed hosts",

@@ -16,7 +16,7 @@ argument_specs:
         description: Port of the repositories. Use one value for all hosts.
         type: int
         default: 8433
-      application_backups_directory:
+      application_backups_directory: &application_backups_directory
         description: Directory for the repository, restic's cache and temporary dumps. A change does not move existing backups.
         type: path
         default: /var/lib/sutazai-application-backups
@@ -93,3 +93,7 @@ argument_specs:
         description: Whether to continue if the current data cannot be saved.
         type: bool
         default: false
+  retire:
+    short_description: Stop this host's backups permanently, and delete their password. A repository is kept
+    options:
+      application_backups_directory: *application_backups_directory

@@ -21,7 +21,7 @@ argument_specs:
         type: list
         elements: str
         default: "{{ (applications_managers + groups['agents'] | default([])) | unique }}"
-      applications_directory:
+      applications_directory: &directory
         description: Directory for the copies of mounted files on each node. Only root can enter it.
         type: path
         default: /var/lib/sutazai-applications
@@ -93,3 +93,8 @@ argument_specs:
       applications_wait_seconds: *wait_seconds
       applications_check_consul: *check_consul
       applications_consul_token: *consul_token
+  retire:
+    short_description: Delete the copies of mounted files from a host that has left the Swarm
+    options:
+      applications_plan: *plan
+      applications_directory: *directory
