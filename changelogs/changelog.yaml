@@ -14,6 +14,7 @@ releases:
         - Each application's databases, Redis and volumes are backed up daily, and can be restored without touching other applications.
         - Routes have host names, ACME certificates, session affinity, a browser login, a body limit and an option to keep the prefix.
         - The playbooks ``application_release``, ``application_rollback`` and ``application_exec`` work on one application.
+        - All timeouts of a model request follow ``platform_model_deadline_seconds`` (900). A stream that makes progress continues beyond it.
       minor_changes:
         - Host certificates renew themselves until the CA expires. The first run issues new ones, unless ``pki_renew_automatically`` is false.
         - An application can have several PostgreSQL databases. ``examples/durable_jobs`` runs durable jobs with DBOS and ``SUTAZAI_SLOT``.
@@ -44,6 +45,8 @@ releases:
         - A node that ``scale`` removes no longer keeps the applications' store passwords and mounted files.
       bugfixes:
         - Redis keeps the writes of transactions and scripts when it loads its AOF. Before, a restart of all its hosts lost the recent ones.
+        - A model request is generated once. A retry joins the running request, and a busy or loading model server no longer uses up its retries.
+        - A temporary failure is no longer stored under an ``Idempotency-Key``, and gets 503 instead of 502.
         - During ``scale``, the model servers and Chroma no longer reject a host in ``agents_removed`` whose workers still run.
         - Offline bundles no longer lack three exporters, and the packages that an earlier build had left in ``bundle_cache``.
         - Preflight no longer treats files such as ``host_vars/db.example.com.yml`` as examples, which rejected their secrets and templates.

@@ -9,6 +9,7 @@ from limit_cases import EMBEDDINGS, TASKS, WHOSE, chat, post
 from test_agent_http import Recorded, ask
 
 from sutazai_runtime.agent.handling import Busy
+from sutazai_runtime.clients.models import servers
 from sutazai_runtime.clients.models.servers import error_for
 from sutazai_runtime.core.errors import InvalidRequest, Refused, TooLong, Unavailable, client_error_of, reason_of
 
@@ -31,8 +32,9 @@ def failure(error, **more):
         (403, "", "/api/chat", Refused),
         (404, "model 'm' not found", "/api/chat", Refused),
         (408, "", "/api/chat", Unavailable),
-        (429, "", "/api/chat", Unavailable),
-        (503, "server busy", "/api/chat", Unavailable),
+        (429, "", "/api/chat", servers.Busy),
+        (429, '{"code": "insufficient_quota"}', "/chat/completions", Unavailable),
+        (503, "server busy", "/api/chat", servers.Busy),
     ],
 )
 def test_a_model_servers_error_is_classified(status, text, path, kind):

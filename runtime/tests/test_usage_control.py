@@ -166,16 +166,6 @@ def test_a_chat_is_cancelled_while_the_model_is_silent_and_runs_again_with_the_s
     assert platform.http.post(**request).json()["choices"][0]["message"]["content"] == "0 1 2 3 4 "
 
 
-def test_a_repeated_stream_takes_over_from_the_attempt_that_still_runs(platform):
-    key = {"Idempotency-Key": str(uuid.uuid4())}
-    with platform.stream(headers=key):
-        pass
-    with platform.stream(headers=key) as (first, rest):
-        wait_for(lambda: platform.model.requests[-1]["options"]["num_predict"] == 2, "the stream does not continue")
-        platform.model.may_finish.set()
-        assert text_of([*first, *rest]) == "0 1 2 3 4 "
-
-
 @pytest.mark.parametrize("target", [("--consumer", "stopped"), ("--model", "small")])
 def test_the_stop_switch_ends_running_requests_and_rejects_new_ones(platform, target):
     task = {"tenant_id": 1, "agent_id": "a", "prompt": "silent"}

@@ -34,6 +34,7 @@ class Backend:
     def __init__(self, name: str, certificates: Path | None = None, address: str = "127.0.0.1", port: int = 0) -> None:
         self.name, self.healthy, self.status, self.lingers_seconds = name, True, 200, 0.0
         self.location = ""
+        self.headers: dict[str, str] = {}
         #: If set, the status of /health, whatever `status` is.
         self.health_status = 0
         self.asked: list[str] = []
@@ -94,6 +95,8 @@ class Backend:
                 self.send_header("content-length", str(len(body)))
                 if backend.location:
                     self.send_header("location", backend.location)
+                for name, value in backend.headers.items():
+                    self.send_header(name, value)
                 # In one piece: who only wants the status closes the connection when it has it.
                 self._headers_buffer.append(b"\r\n" + body)
                 self.flush_headers()

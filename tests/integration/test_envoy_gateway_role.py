@@ -5,6 +5,7 @@ from __future__ import annotations
 import grp
 import json
 import os
+import socket
 import subprocess
 import sys
 import time
@@ -167,6 +168,32 @@ def test_a_gateway_that_is_stopped_answers_first_what_has_begun(tmp_path):
     finally:
         one.answers.set()
         gateway.stop()
+        one.stop()
+
+
+def test_a_gateway_does_not_wait_for_a_websocket(tmp_path):
+    one = Backend("one")
+    table = {
+        "upstreams": [{"name": "one", "hosts": [one.host]}],
+        "services": [{"name": "web", "upstreams": [{"name": "one"}]}],
+        "routes": [{"name": "all", "service": "web"}],
+    }
+    role = Role(tmp_path, table)
+    role.variables.update(envoy_gateway_tls_enabled=False)
+    try:
+        assert changed(role.run("preflight", "configure"))
+        # Only applications' routes carry WebSockets.
+        (routes,) = tmp_path.rglob("rds.json")
+        upgrade = '"upgrade_configs": [{"upgrade_type": "websocket"}], "weighted_clusters"'
+        routes.write_text(routes.read_text().replace('"weighted_clusters"', upgrade))
+        role.gateway.start(bootstrap=tmp_path / "bootstrap.json")
+        with socket.create_connection(("127.0.0.1", role.gateway.settings.port), START_SECONDS) as client:
+            client.sendall(b"GET /hold HTTP/1.1\r\nHost: a\r\nConnection: upgrade\r\nUpgrade: websocket\r\n\r\n")
+            until(lambda: "/hold" in one.asked)
+            stopping = role.stop()
+            assert (stopping.wait(START_SECONDS), stopping.stderr.read(), one.abandoned.is_set()) == (0, "", False)
+    finally:
+        role.gateway.stop()
         one.stop()
 
 

@@ -326,6 +326,18 @@ def test_only_a_repeatable_request_is_sent_again_after_it_was_sent(gateway, back
     assert {(status, seen.get("name")) for status, _headers, seen in answers} == expected
 
 
+def test_an_agent_can_prevent_the_retry_of_a_failed_task(gateway, backends):
+    (one,) = backends("one")
+    one.status, one.headers = 504, {"x-envoy-ratelimited": "true"}
+    wanted = table(pool=[one])
+    wanted["routes"][0]["repeatable"] = True
+    del wanted["services"][0]["passive_check"], wanted["services"][0]["active_check"]
+    gateway.apply(wanted)
+    gateway.start()
+    status, headers, _seen = gateway.request("POST", "/v1", b"once")
+    assert (status, one.bodies.count(b"once"), "x-envoy-ratelimited" in headers) == (504, 1, False)
+
+
 def limits(gateway, count, method="GET", path="/v1", **headers):
     return [gateway.request(method, path, **headers)[0] for _ in range(count)].count(429)
 

@@ -92,7 +92,7 @@ TABLE = (
         "runtime/tests",
         """
         admission agent_balancing agent_process agent_queue chat decision model_clients partition_worker processes public_modules
-        rabbitmq redis_copier registrar request_properties sentinel tasks_broker tracing usage_control wheel
+        rabbitmq redis_copier registrar request_properties sentinel slow_requests tasks_broker tracing usage_control wheel
         """,
     ),
 )

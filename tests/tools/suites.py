@@ -145,6 +145,12 @@ SUITES = {
             under_load("rolling restarts and rotations fail no request", "rolling_restart or ca_rotation"),
         ],
     ),
+    "slow-requests": Suite(
+        "Three hosts: model requests of up to 15 minutes, while the agents, workers and proxies restart",
+        (*PLATFORM, "runtime/tests/slow_model.py"),
+        THREE_HOSTS,
+        lambda: named_files("slow_requests"),
+    ),
     "passwords": Suite(
         "Three hosts under load: the passwords of Redis, RabbitMQ and PostgreSQL are rotated",
         PLATFORM,

@@ -20,7 +20,7 @@ gateway_routes:
       protocol: https
       tls: {server_name: fabio.service.consul}
       upstreams: [{name: fabio}]
-      idle_timeout_seconds: 300
+      idle_timeout_seconds: "{{ platform_model_deadline_seconds | default(900) | int + 30 }}"
       chunked_requests: true # otherwise an overloaded Fabio can cut off a response
       retries: 8 # enough for the few seconds in which Fabio still routes to the agents of a failed host
       active_check: {path: /health, interval_seconds: 2, timeout_seconds: 1, unhealthy_after: 2}

@@ -107,11 +107,12 @@ def fabio_port(host: Mapping[str, Any]) -> int:
 
 def service_of(application: Application, fabio: Mapping[str, Any]) -> Service:
     secure = is_on(fabio.get("fabio_tls_enabled", True))
+    deadline = float(fabio.get("platform_model_deadline_seconds", 900))
     return Service(
         application.route,
         (Share(UPSTREAM, 1),),
         protocol="https" if secure else "http",
-        idle_timeout_seconds=float(fabio.get("fabio_answer_timeout_seconds", 300)),
+        idle_timeout_seconds=float(fabio.get("fabio_answer_timeout_seconds", deadline + 30)),
         retries=RETRIES,
         tls=Tls(f"{fabio.get('fabio_service', 'fabio')}.service.consul") if secure else None,
         active_check=ActiveCheck("/health", interval_seconds=2, timeout_seconds=1, unhealthy_after=2),

@@ -343,7 +343,8 @@ def connection_manager(table: Table, settings: Settings) -> dict[str, Any]:
         },
         "request_headers_timeout": "10s",
         "http2_protocol_options": {"max_concurrent_streams": 100},
-        "drain_timeout": duration(settings.drain_seconds),
+        # An HTTP/2 connection accepts new requests for this long. Running requests get the whole of drain_seconds.
+        "drain_timeout": duration(min(settings.drain_seconds, 30)),
         "access_log": [access_log()],
         "local_reply_config": local_reply_config(),
         "server_header_transformation": "PASS_THROUGH",
@@ -576,6 +577,9 @@ def route_entry(route: Route, service: Service, consumers: tuple[Consumer, ...] 
     entry: dict[str, Any] = {"name": route.name, "match": match, "route": action}
     if service.chunked_requests:
         entry["request_headers_to_remove"] = ["content-length"]
+    if route.repeatable:
+        # With this header, an agent prevents the retry of a task that has failed or timed out.
+        entry["response_headers_to_remove"] = ["x-envoy-ratelimited"]
     if consumers:
         keys = callers(route, consumers) if route.needs_key else {"@type": FILTER_OF_ROUTE, "disabled": True}
         entry["typed_per_filter_config"] = {KEY_FILTER: keys}

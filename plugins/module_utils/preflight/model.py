@@ -57,7 +57,7 @@ NEVER_EMPTY = (
         "platform_tls_group",
     ),
     *("platform_subnet", "platform_postgresql_port", "platform_patroni_port", "platform_postgresql_max_connections"),
-    *("platform_postgresql_superuser", "platform_postgresql_scope"),
+    *("platform_postgresql_superuser", "platform_postgresql_scope", "platform_model_deadline_seconds"),
 )
 
 #: Shared variables that say what kind of platform is intended, name -> default.

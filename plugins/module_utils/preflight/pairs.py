@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import re
 from collections.abc import Sequence
 from typing import Any
@@ -51,6 +52,18 @@ PROGRAMS = {
     "pgbackrest": "pgBackRest",
     "application_postgresql": "The applications' PgBouncer",
 }
+
+DEADLINE = "platform_model_deadline_seconds"
+#: The timeouts on a model request's path, with their roles. Their defaults follow the deadline.
+TIMEOUTS = (
+    ("haproxy", "haproxy_server_timeout_seconds"),
+    ("fabio", "fabio_answer_timeout_seconds"),
+    ("agent", "agent_deadline_seconds"),
+    ("celery", "celery_time_limit_seconds"),
+    ("celery", "celery_inference_timeout_seconds"),
+    ("ollama", "ollama_answer_seconds"),
+    ("llama_server", "llama_server_response_seconds"),
+)
 
 #: Between groups: who connects, the group that listens, the variable that connects, and by role the one that listens.
 GATEWAY_PORTS = {
@@ -324,6 +337,38 @@ def task_time(inventory: Inventory) -> list[Problem]:
     return problems
 
 
+def model_deadline(inventory: Inventory) -> list[Problem]:
+    """A layer with a shorter timeout than the deadline ends healthy requests."""
+    problems = []
+    for host in inventory.hosts.values():
+        deadline = number(host, DEADLINE, default=900) or 0
+        found = {name: number(host, name, default=deadline) for role, name in TIMEOUTS if role in host.roles}
+        short = [(name, name, "Remove the setting") for name, value in found.items() if value and value < deadline - 1]
+        if "gateways" in host.groups and _api_timeout(host.get("gateway_routes")) < deadline:
+            remedy = f'Set it to "{{{{ {DEADLINE} | default(900) | int + 30 }}}}"'
+            short.append(("idle_timeout_seconds of the service behind /v1", "gateway_routes", remedy))
+        problems += [
+            Problem(
+                f"{name} is below {DEADLINE} ({deadline:g}), so slow model requests fail before their deadline.",
+                host.where(variable),
+                f"{remedy}, or lower {DEADLINE}.",
+                (host.name,),
+                warning=True,
+            )
+            for name, variable, remedy in short
+        ]
+    return problems
+
+
+def _api_timeout(table: Any) -> float:
+    """Infinite if the table has no route /v1. Another rule reports an invalid table."""
+    try:
+        names = [route["service"] for route in table["routes"] if route.get("path") == "/v1"]
+        return min(float(each.get("idle_timeout_seconds", 60)) for each in table["services"] if each["name"] in names)
+    except (AttributeError, LookupError, TypeError, ValueError):
+        return math.inf
+
+
 def deliveries(inventory: Inventory) -> list[Problem]:
     """Whoever gives a task up first: the worker answers that it failed, the broker only puts it aside."""
     problems = []
@@ -412,6 +457,7 @@ RULES = (
     gateway_traces,
     remote_write,
     task_time,
+    model_deadline,
     deliveries,
     history,
 )

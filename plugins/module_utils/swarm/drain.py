@@ -6,7 +6,11 @@ from __future__ import annotations
 import time
 
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import Engine
-from ansible_collections.sutazai.platform.plugins.module_utils.swarm.removal import services_on, unsettled
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.removal import (
+    grace_seconds,
+    services_on,
+    unsettled,
+)
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.state import Node
 
 
@@ -25,9 +29,9 @@ def settle(
     """Wait until nothing runs on these nodes and the watched services are whole without them."""
     deadline = time.monotonic() + seconds
     while problems := unsettled(
-        nodes, engine.get("/tasks"), engine.get("/services?status=true"), watched, whole, returning
+        nodes, tasks := engine.get("/tasks"), engine.get("/services?status=true"), watched, whole, returning
     ):
-        if time.monotonic() >= deadline:
+        if time.monotonic() >= deadline + grace_seconds(nodes, tasks):
             raise NotSettled(
                 f"Draining did not finish within {seconds} s ({'; '.join(problems)}). The nodes stay drained and get "
                 "no new tasks. Run `docker service ps` to see why the tasks do not start on other nodes. Typical "

@@ -71,6 +71,17 @@ def _unfinished(task: Answer) -> bool:
     return (task.get("Status") or {}).get("State") not in FINISHED
 
 
+def grace_seconds(nodes: list[Node], tasks: list[Answer]) -> float:
+    """The longest stop grace period among the containers that are stopping on these nodes, such as an agent that finishes a stream."""
+    alive = {node.id for node in nodes if node.state == "ready"}
+    periods = [
+        int(((task.get("Spec") or {}).get("ContainerSpec") or {}).get("StopGracePeriod", 0))
+        for task in tasks
+        if task.get("NodeID") in alive and _unfinished(task) and task.get("DesiredState") in ("shutdown", "remove")
+    ]
+    return max(periods, default=0) / 1e9
+
+
 def unsettled(
     nodes: list[Node],
     tasks: list[Answer],

@@ -39,13 +39,14 @@ agent_restart_condition: any
 agent_restart_delay_seconds: 5
 agent_restart_max_attempts: 0
 agent_restart_window_seconds: 120
-agent_wait_seconds: 900
+agent_wait_seconds: "{{ 900 + agent_drain_seconds | int }}"
 agent_verify_seconds: 60
 
 # What they do
 agent_execution: queue
+agent_deadline_seconds: "{{ platform_model_deadline_seconds | default(900) | int }}"
 agent_lame_duck_seconds: 5
-agent_drain_seconds: 60
+agent_drain_seconds: "{{ agent_deadline_seconds }}"
 agent_stop_grace_seconds: "{{ agent_lame_duck_seconds | int + agent_drain_seconds | int + 10 }}"
 # Fabio prefers the longest prefix. Without the long ones, new agents would get no requests while an old agent has these tags.
 agent_tags:

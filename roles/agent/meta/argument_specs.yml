@@ -167,9 +167,9 @@ argument_specs:
         type: float
         default: 120
       agent_wait_seconds:
-        description: Timeout of a service update, in seconds.
+        description: Timeout of a service update, in seconds. New agents may have to wait for the resources of agents that are still draining.
         type: int
-        default: 900
+        default: "{{ 900 + agent_drain_seconds | int }}"
       agent_verify_seconds:
         description: Time to wait until all agents are running and registered in Consul, in seconds.
         type: int
@@ -179,6 +179,12 @@ argument_specs:
         type: str
         choices: [queue, local]
         default: queue
+      agent_deadline_seconds:
+        description: >-
+          Time within which a model request must get its result, or a stream its next output, in seconds. Set C(platform_model_deadline_seconds) instead,
+          which all layers follow.
+        type: int
+        default: "{{ platform_model_deadline_seconds | default(900) | int }}"
       agent_lame_duck_seconds:
         description: >-
           First phase of a graceful shutdown, in seconds. The agent fails its health check but still serves requests, so that load balancers can stop
@@ -186,9 +192,9 @@ argument_specs:
         type: int
         default: 5
       agent_drain_seconds:
-        description: Second phase of a graceful shutdown, in seconds. The agent waits this long for in-flight requests to finish.
+        description: Second phase of a graceful shutdown, in seconds. The agent exits when its requests have finished, or after this time.
         type: int
-        default: 60
+        default: "{{ agent_deadline_seconds }}"
       agent_stop_grace_seconds:
         description: Time after which Docker kills a stopping agent, in seconds. Must exceed the sum of O(agent_lame_duck_seconds) and O(agent_drain_seconds).
         type: int

@@ -21,6 +21,8 @@ rules:
     otherwise: agent_consumer_limits needs Redis and the workers. Set agent_execution to queue, or remove the limits.
   - holds: "{{ agent_consumer_limits | length == 0 or not __agent_consumers or agent_identity_mode != 'none' }}"
     otherwise: With agent_identity_mode none, a request can avoid agent_consumer_limits. Set agent_identity_mode to signed.
+  - holds: "{{ 30 <= agent_deadline_seconds | int <= 86400 }}"
+    otherwise: platform_model_deadline_seconds (agent_deadline_seconds) is {{ agent_deadline_seconds }}. Set it to a number from 30 to 86400.
   - holds: "{{ agent_resume_seconds | int == 0 or agent_resume_seconds | int >= 5 }}"
     otherwise: agent_resume_seconds is {{ agent_resume_seconds }}. Set it to at least 5, or to 0 to never cancel a chat.
   - holds: "{{ not __agent_queue or agent_rabbitmq_nodes | length > 0 }}"

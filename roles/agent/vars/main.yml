@@ -90,6 +90,7 @@ __agent_consumer_errors: >-
   {{ errors }}
 __agent_common_environment:
   SUTAZAI_USAGE_CONSUMERS: "{{ agent_consumer_limits | to_json }}"
+  SUTAZAI_AGENT_CHAT_SECONDS: "{{ agent_deadline_seconds | string }}"
   SUTAZAI_AGENT_RESUME_SECONDS: "{{ agent_resume_seconds | string }}"
   SUTAZAI_AGENT_MODELS: "{{ agent_models | to_json }}"
   SUTAZAI_AGENT_EXECUTION: "{{ agent_execution }}"
@@ -148,6 +149,7 @@ __agent_rejected_signers: >-
      | rejectattr('content', 'in', query('sutazai.platform.identity_keys') | map('sutazai.platform.key_fingerprint') | list) | map(attribute='item') }}
 __agent_identity_environment:
   SUTAZAI_IDENTITY_KEYS_FILE: /run/secrets/identity.keys
+  SUTAZAI_IDENTITY_MAX_AGE_SECONDS: "{{ [900, agent_deadline_seconds | int] | max | string }}" # a gateway can retry until the deadline
   SUTAZAI_IDENTITY_PATH_PREFIXES: "{{ agent_identity_path_prefixes | join(',') }}"
 __agent_identity_secrets:
   - name: identity

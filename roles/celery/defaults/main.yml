@@ -15,7 +15,7 @@ celery_partition_pattern: "ai.tasks.{partition}"
 celery_partition_priority: 10
 celery_partition_copies: 2
 celery_include: []
-celery_time_limit_seconds: 300
+celery_time_limit_seconds: "{{ platform_model_deadline_seconds | default(900) | int }}"
 celery_retries: 5
 celery_deliveries: 10
 celery_longest_pause_seconds: 60
@@ -48,7 +48,7 @@ celery_inference_ca_file: ""
 celery_inference_max_tokens: 4096
 celery_inference_model: ""
 celery_embedding_model: ""
-celery_inference_timeout_seconds: 240
+celery_inference_timeout_seconds: "{{ celery_time_limit_seconds | int - 1 }}"
 celery_inference_service_seconds: 0
 celery_history_nodes: "{{ groups['postgresql'] | default([]) | map('extract', hostvars, 'platform_address') | map('regex_replace', '$', ':6432') | list }}"
 celery_history_database: application

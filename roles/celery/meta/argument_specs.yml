@@ -51,10 +51,10 @@ argument_specs:
         default: []
       celery_time_limit_seconds:
         description: >-
-          Time limit of a task, in seconds. Keep the limit a few minutes below C(rabbitmq_consumer_timeout_seconds), because RabbitMQ redelivers a
-          task after that timeout. If a pool has several queues, keep the limit below the consumer timeout divided by the number of queues.
+          Time limit of a task, in seconds. A stream can run until shortly before C(rabbitmq_consumer_timeout_seconds). Keep the limit a few minutes below
+          that timeout, because RabbitMQ then redelivers the task. If a pool has several queues, keep the limit below the timeout divided by their number.
         type: int
-        default: 300
+        default: "{{ platform_model_deadline_seconds | default(900) | int }}"
       celery_retries:
         description: Maximum number of retries for a task that fails because a dependency is unavailable.
         type: int
@@ -219,9 +219,9 @@ argument_specs:
         type: str
         default: ""
       celery_inference_timeout_seconds:
-        description: Timeout of a request to the model server, in seconds.
+        description: How long a model server may be silent, busy or loading, in seconds.
         type: int
-        default: 240
+        default: "{{ celery_time_limit_seconds | int - 1 }}"
       celery_inference_service_seconds:
         description: Simulated latency of the V(echo) backend, in seconds.
         type: float

@@ -8,8 +8,11 @@ __celery_unit: /etc/systemd/system/celery-worker@.service
 __celery_ping: /usr/local/lib/sutazai/celery-ping
 # What the runtime package adds between the soft and the hard limit of a task, and some time to say good-bye.
 __celery_stop_seconds: "{{ celery_time_limit_seconds | int + 15 + 30 }}"
-__celery_dead_letters: >-
-  {{ hostvars[(groups['rabbitmq'] | default([]) + [inventory_hostname]) | first].rabbitmq_dead_letters | default('dead-letters') }}
+__celery_broker_host: "{{ (groups['rabbitmq'] | default([]) + [inventory_hostname]) | first }}"
+__celery_dead_letters: "{{ hostvars[__celery_broker_host].rabbitmq_dead_letters | default('dead-letters') }}"
+__celery_consumer_timeout_seconds: >-
+  {{ hostvars[__celery_broker_host].rabbitmq_consumer_timeout_seconds | default([1800, 6 * platform_model_deadline_seconds | default(900) | int] | max) }}
+__celery_held_seconds: "{{ [__celery_consumer_timeout_seconds | int - 100, celery_time_limit_seconds | int] | max }}"
 
 __celery_plan_settings:
   queues: "{{ celery_queues }}"

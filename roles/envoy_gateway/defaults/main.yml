@@ -19,7 +19,7 @@ envoy_gateway_trusted_hops: "{{ 1 if groups['load_balancers'] | default([]) | le
 envoy_gateway_clients_maximum: 10000
 envoy_gateway_connections_maximum: 20000
 envoy_gateway_keepalive_seconds: 4.0
-envoy_gateway_drain_seconds: 30
+envoy_gateway_drain_seconds: "{{ platform_model_deadline_seconds | default(900) | int }}"
 envoy_gateway_traces_host: ""
 envoy_gateway_traces_port: 4318
 envoy_gateway_traces_service: gateway

@@ -13,7 +13,7 @@ import sys
 import time
 import urllib.request
 
-ACTIVE = "http.gateway.downstream_rq_active"
+ACTIVE, UPGRADED = "http.gateway.downstream_rq_active", "http.gateway.downstream_cx_upgrades_active"
 
 
 def ask(port: int, path: str, method: str) -> bytes:
@@ -25,9 +25,10 @@ def ask(port: int, path: str, method: str) -> bytes:
 
 
 def active(port: int) -> int:
-    """Requests that have begun. Before its first listener Envoy has no such count."""
-    stats = json.loads(ask(port, f"/stats?format=json&filter=^{ACTIVE}$", "GET"))["stats"]
-    return sum(stat.get("value", 0) for stat in stats if stat.get("name") == ACTIVE)
+    """Running requests, without WebSockets, which stay open for hours. Envoy has no counts before its first listener."""
+    stats = json.loads(ask(port, f"/stats?format=json&filter=^({ACTIVE}%7C{UPGRADED})$", "GET"))["stats"]
+    counts = {stat.get("name"): int(stat.get("value", 0)) for stat in stats}
+    return max(counts.get(ACTIVE, 0) - counts.get(UPGRADED, 0), 0)
 
 
 def drain(port: int, leave_seconds: float, drain_seconds: float) -> None:

@@ -95,10 +95,10 @@ argument_specs:
         default: 4.0
       envoy_gateway_drain_seconds:
         description: >-
-          Grace period for in-flight requests when the gateway stops or restarts, or when its listener changes, in seconds. The gateway stops as soon
-          as the last request finishes.
+          Grace period for in-flight requests when the gateway stops or restarts, or when its listener changes, in seconds. The gateway stops as soon as
+          the last request finishes, and does not wait for WebSockets.
         type: int
-        default: 30
+        default: "{{ platform_model_deadline_seconds | default(900) | int }}"
       envoy_gateway_traces_host:
         description: >-
           Host that receives traces over unencrypted OTLP/HTTP. If empty, traces go to the platform's collectors (group C(tracing)) over TLS. If that

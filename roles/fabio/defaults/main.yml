@@ -20,11 +20,11 @@ fabio_strategy: rnd
 fabio_matcher: prefix
 fabio_no_route_status: 503
 fabio_connect_timeout_seconds: 1
-fabio_answer_timeout_seconds: 300
+fabio_answer_timeout_seconds: "{{ platform_model_deadline_seconds | default(900) | int + 30 }}"
 fabio_idle_timeout_seconds: 60
 fabio_connections_maximum: 10000
 fabio_drain_seconds: 10
-fabio_shutdown_seconds: 30
+fabio_shutdown_seconds: "{{ platform_model_deadline_seconds | default(900) | int }}"
 fabio_metrics_target: ""
 fabio_log_level: INFO
 fabio_open_files_limit: 65536

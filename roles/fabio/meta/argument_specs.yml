@@ -105,7 +105,7 @@ argument_specs:
       fabio_answer_timeout_seconds:
         description: Timeout for an agent's response headers, in seconds. Set it at least as high as the gateways' timeout.
         type: int
-        default: 300
+        default: "{{ platform_model_deadline_seconds | default(900) | int + 30 }}"
       fabio_idle_timeout_seconds:
         description: >-
           Idle timeout of keepalive connections to agents, in seconds. Set it lower than the agents' keepalive timeout. Requires Fabio 1.6 or later.
@@ -123,9 +123,9 @@ argument_specs:
         type: int
         default: 10
       fabio_shutdown_seconds:
-        description: Grace period for in-flight requests when Fabio stops, in seconds.
+        description: Grace period for in-flight requests when Fabio stops, in seconds. Fabio stops as soon as the last request finishes.
         type: int
-        default: 30
+        default: "{{ platform_model_deadline_seconds | default(900) | int }}"
       fabio_metrics_target:
         description: Metrics backend, such as C(prometheus) (Fabio 1.6 or later) or C(stdout). If empty, metrics are disabled.
         type: str

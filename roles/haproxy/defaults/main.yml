@@ -35,8 +35,8 @@ haproxy_connections_maximum: 20000
 haproxy_request_body_maximum_bytes: 10485760
 haproxy_connect_timeout_seconds: 2
 haproxy_client_timeout_seconds: 60
-haproxy_server_timeout_seconds: 600
-haproxy_drain_seconds: 630
+haproxy_server_timeout_seconds: "{{ platform_model_deadline_seconds | default(900) | int + 60 }}"
+haproxy_drain_seconds: "{{ haproxy_server_timeout_seconds | int + 30 }}"
 haproxy_stop_seconds: 30
 haproxy_register_service: "{{ groups['consul_servers'] | default([]) | length > 0 }}"
 haproxy_service: edge

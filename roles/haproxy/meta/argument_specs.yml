@@ -190,11 +190,11 @@ argument_specs:
       haproxy_server_timeout_seconds:
         description: Gateway inactivity timeout, in seconds. A model can take several minutes to respond.
         type: int
-        default: 600
+        default: "{{ platform_model_deadline_seconds | default(900) | int + 60 }}"
       haproxy_drain_seconds:
         description: Time for which existing connections can stay open after a reload, in seconds. Set it higher than the longest response time.
         type: int
-        default: 630
+        default: "{{ haproxy_server_timeout_seconds | int + 30 }}"
       haproxy_stop_seconds:
         description: Grace period for in-flight requests when HAProxy stops or restarts, in seconds.
         type: int

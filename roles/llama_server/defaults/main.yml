@@ -15,8 +15,8 @@ llama_server_address: "{{ platform_address }}"
 llama_server_port: 11437
 llama_server_client_groups: [agents]
 llama_server_queue_maximum: 100
-llama_server_queue_seconds: 60
-llama_server_response_seconds: 300
+llama_server_queue_seconds: "{{ platform_model_deadline_seconds | default(900) | int }}"
+llama_server_response_seconds: "{{ platform_model_deadline_seconds | default(900) | int }}"
 llama_server_tls_ca_file: "{{ platform_tls_ca_file | default('/etc/sutazai/pki/ca.crt') }}"
 llama_server_tls_cert_file: "{{ platform_tls_cert_file | default('/etc/sutazai/pki/host.crt') }}"
 llama_server_tls_key_file: "{{ platform_tls_key_file | default('/etc/sutazai/pki/host.key') }}"

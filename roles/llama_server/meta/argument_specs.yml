@@ -91,11 +91,11 @@ argument_specs:
       llama_server_queue_seconds:
         description: Maximum time that a request waits in the queue, in seconds.
         type: int
-        default: 60
+        default: "{{ platform_model_deadline_seconds | default(900) | int }}"
       llama_server_response_seconds:
-        description: Timeout for a response, in seconds. A graceful shutdown waits this long for in-flight requests.
+        description: How long llama-server may be silent during a request, in seconds. A graceful shutdown waits this long for in-flight requests.
         type: int
-        default: 300
+        default: "{{ platform_model_deadline_seconds | default(900) | int }}"
       llama_server_tls_ca_file:
         description: Path of the CA bundle that verifies client certificates.
         type: path

@@ -18,8 +18,8 @@ ollama_parallel: 0
 ollama_parallel_maximum: 16
 ollama_memory_percent: "{{ 'ollama' | sutazai.platform.memory_percent(alone_percent=80) }}"
 ollama_queue_maximum: 100
-ollama_queue_seconds: 60
-ollama_answer_seconds: 300
+ollama_queue_seconds: "{{ platform_model_deadline_seconds | default(900) | int }}"
+ollama_answer_seconds: "{{ platform_model_deadline_seconds | default(900) | int }}"
 ollama_context_length: 4096
 ollama_data_directory: /var/lib/ollama
 ollama_tls_ca_file: "{{ platform_tls_ca_file | default('/etc/sutazai/pki/ca.crt') }}"

@@ -171,11 +171,11 @@ argument_specs:
       ollama_queue_seconds:
         description: Maximum time that a request waits in the queue, in seconds.
         type: int
-        default: 60
+        default: "{{ platform_model_deadline_seconds | default(900) | int }}"
       ollama_answer_seconds:
-        description: Timeout for generating an answer, in seconds. A graceful shutdown waits this long for in-flight requests.
+        description: How long Ollama may be silent during a request, in seconds. A graceful shutdown waits this long for in-flight requests.
         type: int
-        default: 300
+        default: "{{ platform_model_deadline_seconds | default(900) | int }}"
       ollama_context_length:
         description: >-
           Context window size, in tokens. The role sets the size explicitly, because Ollama's default depends on the GPU and could differ between

@@ -163,9 +163,10 @@ argument_specs:
         type: int
         default: 60
       rabbitmq_consumer_timeout_seconds:
-        description: Delivery acknowledgement timeout, in seconds. RabbitMQ closes the channel of a consumer that exceeds it.
+        description: >-
+          Delivery acknowledgement timeout, in seconds. RabbitMQ closes the channel of a consumer that exceeds it, so it limits the length of a stream.
         type: int
-        default: 1800
+        default: "{{ [1800, 6 * platform_model_deadline_seconds | default(900) | int] | max }}"
       rabbitmq_loopback_users:
         description: Users that may connect over loopback only.
         type: list

@@ -62,7 +62,8 @@ argument_specs:
         type: int
         default: 60
       swarm_drain_seconds: &swarm_drain_seconds
-        description: Time to wait for the tasks of a drained node to run on other nodes, in seconds.
+        description: >-
+          Time to wait for the tasks of a drained node to run on other nodes, in seconds. The stop grace period of its containers is added while they stop.
         type: int
         default: 300
       swarm_restart_drain: &swarm_restart_drain

@@ -47,7 +47,7 @@ def test_the_defaults_pass_the_roles_own_preflight():
     "wrong",
     [
         {"celery_inference_backend": "http"},
-        {"celery_inference_timeout_seconds": 300},
+        {"celery_inference_timeout_seconds": 900},
         {"celery_time_limit_seconds": 0},
         {"celery_deliveries": 0},
         {"celery_rabbitmq_nodes": []},

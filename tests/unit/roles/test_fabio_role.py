@@ -88,6 +88,8 @@ def test_the_documented_routes_are_a_table():
     documented["upstreams"][0]["hosts"] = rendered.templar.template(
         trust_as_template(documented["upstreams"][0]["hosts"])
     )
+    timeout = trust_as_template(documented["services"][0]["idle_timeout_seconds"])
+    documented["services"][0]["idle_timeout_seconds"] = rendered.templar.template(timeout)
     table = gateway_routes.read(documented)
     (upstream,), (service,) = table.upstreams.values(), table.services.values()
     assert [(host.address, host.port) for host in upstream.hosts] == [("10.20.0.61", 9999), ("10.20.0.62", 9999)]

@@ -17,6 +17,7 @@ from sutazai_runtime.agent.handling import Problem, take
 from sutazai_runtime.agent.quick_redis import UNAVAILABLE, QuickRedis
 from sutazai_runtime.agent.service import NotTaken, QueueService
 from sutazai_runtime.clients.broker.publisher import NotConfirmed, Rejected
+from sutazai_runtime.clients.claims import GENERATING
 from sutazai_runtime.clients.inference import failed
 from sutazai_runtime.clients.state import State
 from sutazai_runtime.clients.task_keys import TaskKeys
@@ -28,6 +29,14 @@ RENEW_SECONDS = 20
 # A task that never gets a result, for example because its queue was purged, counts for an hour.
 RENEWALS = 3600 // RENEW_SECONDS
 RENEWALS_PER_WINDOW = 6
+# OpenAI's and Anthropic's libraries retry within 8 s.
+RETRY_SECONDS = 30
+_TAKE = "return redis.call('SET', KEYS[1], '', 'XX', 'GET', 'KEEPTTL')"
+
+
+def abandoned_key(request: TaskRequest) -> str:
+    """The agents' Redis user may write the keys of a task's client."""
+    return TaskKeys(f"abandoned-{request.digest()}", request.tenant_id).client
 
 
 class ControlledService(QueueService):
@@ -119,6 +128,17 @@ class ControlledService(QueueService):
 
     async def _renew(self, keys: TaskKeys, since: float) -> object:
         return await self._redis.run(*presence.renew_command(keys, self._resume_seconds, since))
+
+    async def is_generating(self, task_id: str, tenant: int) -> bool:
+        claim = await self._redis.run("GET", TaskKeys(task_id, tenant).claim)
+        return claim is UNAVAILABLE or str(claim).endswith(GENERATING)
+
+    def abandon(self, request: TaskRequest, occasion: str) -> None:
+        self._redis.in_background(self._redis.run("SET", abandoned_key(request), occasion, "EX", RETRY_SECONDS))
+
+    async def take_abandoned(self, request: TaskRequest) -> str:
+        found = await self._redis.run("EVAL", _TAKE, 1, abandoned_key(request))
+        return found if isinstance(found, str) else ""
 
     async def new_tokens(self) -> Sequence[tuple[Sequence[str], int]]:
         taken = await self._redis.run(*counters.TAKE_COMMAND)

@@ -85,11 +85,23 @@ class Service(Protocol):
         """Deletes the tenant's results with these IDs."""
 
     def follow(self, task_id: str, request: TaskRequest, seconds: float) -> AsyncIterator[str | Answer]:
-        """What is new of the answer's text, again and again ("" if it is quiet), then the answer itself, unless the time is up."""
+        """Yields the new text ("" during a pause), and then the result. Ends without a result after `seconds` without new text."""
 
     def attending(self, task_id: str, request: TaskRequest, since: float) -> AbstractAsyncContextManager[None]:
         """Keeps a chat from being cancelled while its client waits. `since` is just before the submission, or 0 if the client resumes a stream."""
         return contextlib.nullcontext()
+
+    async def is_generating(self, task_id: str, tenant: int) -> bool:
+        """False if the task is known to still wait for a worker or a model server."""
+        return True
+
+    def abandon(self, request: TaskRequest, occasion: str) -> None:
+        """Notes that a request got no result, so that its client's retry can join the task."""
+        return
+
+    async def take_abandoned(self, request: TaskRequest) -> str:
+        """The occasion that `abandon` has noted for an equal request, or an empty string. Only one caller gets it."""
+        return ""
 
     async def new_tokens(self) -> Sequence[tuple[Sequence[str], int]]:
         """The tokens that no agent has counted yet, by consumer, model and type."""
@@ -218,7 +230,7 @@ class QueueService(Service):
             if future not in later and not future.done():
                 future.set_result({name: value for name, value in answer.items() if name != UNTIL})
 
-    async def wait(self, task_id: str, tenant: int, seconds: float, since: float | None = None) -> Answer | None:
+    async def wait(self, task_id: str, tenant: int, seconds: float | None, since: float | None = None) -> Answer | None:
         """`since` is the time of the first call, for a caller that waits repeatedly."""
         keys, future = TaskKeys(task_id, tenant), asyncio.get_running_loop().create_future()
         self._waiting.setdefault(keys, {})[future] = since or time.time()
@@ -246,21 +258,25 @@ class QueueService(Service):
         keys, text = TaskKeys(task_id, request.tenant_id), Growing()
         # The shared key is for workers of version 0.1.0. `pieces_of` explains why it cannot have another tenant's text.
         told = self._followed[keys.pieces] = self._followed[keys.shared_pieces] = asyncio.Queue()
-        whole = asyncio.create_task(self.wait(task_id, request.tenant_id, seconds))
+        whole, deadline = asyncio.create_task(self.wait(task_id, request.tenant_id, None)), time.monotonic() + seconds
         try:
             while not whole.done():
+                if time.monotonic() > deadline:
+                    return
                 piece = asyncio.create_task(told.get())
                 try:
                     await asyncio.wait({piece, whole}, timeout=QUIET_SECONDS, return_when=asyncio.FIRST_COMPLETED)
                 finally:
                     quiet = piece.cancel()
-                if not quiet and text.add(*piece.result()):
-                    yield text.news()
-                elif not whole.done():
+                if quiet or not text.add(*piece.result()):
+                    if whole.done():
+                        break
                     # Something is missing, or it is so quiet that it may be.
                     with contextlib.suppress(RedisError, OSError):
                         text.replace(await self._run(self._readers, lambda: pieces_of(self.state(), keys)))
-                    yield text.news()
+                if news := text.news():
+                    deadline = time.monotonic() + seconds
+                yield news
             answer = whole.result()
             if answer is not None:
                 yield text.news(output_for(request, answer))

@@ -63,7 +63,9 @@ class AgentSettings(Limits):
         "queue", description="queue: the workers run the tasks; local: this process runs them"
     )
     wait_seconds: float = Field(30, gt=0, description="longest wait for a task's result before responding with 202")
-    chat_seconds: float = Field(600, gt=0, description="timeout of chat and embedding requests")
+    chat_seconds: float = Field(
+        900, gt=0, description="longest wait for a model's result, or for a stream's next output"
+    )
     resume_seconds: int = Field(
         30, ge=0, description="how long a chat continues after its client has left; 0 disables cancellation"
     )

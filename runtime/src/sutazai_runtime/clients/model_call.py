@@ -14,6 +14,10 @@ class ModelCall:
     check: Callable[[], None] = lambda: None
     #: The text that earlier attempts have streamed.
     streamed: str = ""
+    #: Called when a model server starts its response.
+    accepted: Callable[[], None] = lambda: None
+    #: Whether to wait for model servers that are busy or loading, instead of raising Unavailable.
+    patient: bool = False
     #: All requests with the same route prefer the same model server.
     route: str = ""
     #: Input and output tokens that the task's result does not report by itself.

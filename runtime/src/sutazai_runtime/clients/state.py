@@ -82,6 +82,10 @@ def task_client(task_id: str, tenant: int | None) -> str:
     return _key("task", task_id, _of_tenant(tenant, "client"))
 
 
+def task_claim(task_id: str, tenant: int | None) -> str:
+    return _key("task", task_id, _of_tenant(tenant, "claim"))
+
+
 def task_tenants(task_id: str) -> str:
     """The set of the tenants that have used this task ID."""
     return _key("task", task_id, "tenants")

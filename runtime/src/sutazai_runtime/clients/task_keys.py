@@ -13,7 +13,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, Protocol
 
-from sutazai_runtime.clients.state import agent_state, task_answer, task_client, task_pieces, task_tenants
+from sutazai_runtime.clients.state import agent_state, task_answer, task_claim, task_client, task_pieces, task_tenants
 from sutazai_runtime.schemas.origin import ORIGIN_HEADER, Origin
 from sutazai_runtime.schemas.task import TaskRequest
 
@@ -94,6 +94,10 @@ class TaskKeys:
     @property
     def client(self) -> str:
         return task_client(self.task_id, self.tenant)
+
+    @property
+    def claim(self) -> str:
+        return task_claim(self.task_id, self.tenant)
 
     @property
     def tenants(self) -> str:

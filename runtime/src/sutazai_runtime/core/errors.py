@@ -31,6 +31,8 @@ class Stopped(InvalidRequest):
 
 
 CLIENT_ERRORS = (TooLong, Stopped, InvalidRequest)
+#: The field that marks a failure which is not stored, so that the same request can run again.
+TEMPORARY = "temporary"
 
 
 def reason_of(error: BaseException) -> str:

@@ -21,6 +21,8 @@ EXCHANGE = "tasks"
 # Tasks with this prefix go to the partition of their argument `agent_id`.
 PARTITIONED = "ai.tasks."
 HIGHEST_PRIORITY = 10
+# RabbitMQ's own default for its consumer timeout is 1800.
+HELD_SECONDS = 1700
 
 # In the partition of the agent: one after another, if its workers have one process each.
 IN_ORDER = "ai.tasks.infer"
@@ -68,6 +70,11 @@ class TaskSettings(Settings):
     include: tuple[str, ...] = Field((), description="modules that define more tasks")
     time_limit_seconds: int = Field(
         300, gt=0, description="time limit of a task; it is stopped 15 s later at the latest"
+    )
+    held_seconds: int = Field(
+        HELD_SECONDS,
+        gt=0,
+        description="how long a task may stay unacknowledged, and a stream may run; below RabbitMQ's consumer timeout",
     )
     publish_timeout_seconds: float = Field(
         8,

@@ -58,8 +58,6 @@ from sutazai_runtime.worker.delivery import Delivery, Outcome, delivery_of
 from sutazai_runtime.worker.scheduling import Key, to_start
 from sutazai_runtime.worker.supervision import supervised
 
-# The longest time that a task may stay unacknowledged. RabbitMQ's consumer timeout (rabbitmq_consumer_timeout_seconds) is 1800.
-HELD_SECONDS = 1700
 # The connection to the broker waits meanwhile.
 REDIS_SECONDS, REDIS_RETRIES = 2.0, 1
 # An erasure takes longer than this, so faster tasks need no check between running and storing their result.
@@ -99,8 +97,8 @@ class Worker(BrokerConnection):
         self._limit_seconds = settings.time_limit_seconds + GRACE_SECONDS
         # The tasks that a queue has delivered may all be one agent's, and each may run up to the time limit.
         most = math.ceil(concurrency.most / settings.partitions)
-        self._window = max(1, min(most, HELD_SECONDS // self._limit_seconds))
-        self._overdue_seconds = HELD_SECONDS - self._window * self._limit_seconds
+        self._window = max(1, min(most, settings.held_seconds // self._limit_seconds))
+        self._overdue_seconds = settings.held_seconds - self._window * self._limit_seconds
         self._partitions: list[Partition] = []
         self._use_backlogs = True
         # Until the result is stored. A task stays here when the connection is lost, so that its redelivery waits for it.

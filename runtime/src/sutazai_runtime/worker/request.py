@@ -1,4 +1,4 @@
-"""What becomes of a delivery whose task ran into the hard time limit: a dead letter, when its answer says so.
+"""The time limits of a delivery. A task that reaches the hard limit becomes a dead letter once its failure is reported.
 
 Celery can only acknowledge such a task, which forgets it, or put it back into its queue, where it holds up a worker again and again.
 """
@@ -13,12 +13,22 @@ from celery.utils.log import get_logger
 from celery.worker import state
 from celery.worker.request import Request as CeleryRequest
 
+from sutazai_runtime.clients.broker.app import GRACE_SECONDS, STREAM_LIMIT
+from sutazai_runtime.core.routing import UNORDERED
+
 NAME = f"{__name__}:Request"
 logger = get_logger(__name__)
 
 
 class Request(CeleryRequest):  # type: ignore[misc]  # celery has no types
     timed_out = False
+
+    def __init__(self, *arguments: Any, **options: Any) -> None:
+        """A stream gets more time than other tasks, because its agent cancels it when the output stops."""
+        super().__init__(*arguments, **options)
+        chat = self.kwargs.get("chat") if self.name == UNORDERED and isinstance(self.kwargs, dict) else None
+        if isinstance(chat, dict) and chat.get("stream"):
+            self.time_limits = (self.app.conf[STREAM_LIMIT] + GRACE_SECONDS, self.app.conf[STREAM_LIMIT])
 
     def on_failure(self, exc_info: Any, send_failed_event: bool = True, return_ok: bool = False) -> None:
         """Of a task that timed out, `on_timeout` follows at once, and does all of it once more."""

@@ -59,11 +59,12 @@ def supervised(
     tell: Callable[[str], None] = lambda _text: None,
     streamed: str = "",
     repeated: bool = False,
+    accepted: Callable[[], None] = lambda: None,
 ) -> dict[str, Any]:
     """The task's result, with its consumer, model and usage. Raises Cancelled or Stopped."""
     if keys.origin is None:
         return answered(backend, request, tell)
-    call = model_call.ModelCall(_Supervisor(state, keys, keys.origin).check, streamed)
+    call = model_call.ModelCall(_Supervisor(state, keys, keys.origin).check, streamed, accepted, patient=True)
     if repeated:
         call.route = uuid.uuid4().hex  # the conversation's usual server may be the cause of the failure
     call.check()

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import contextlib
 import functools
-from collections.abc import Mapping
+import math
+import time
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from celery import Celery, Task
-from celery.exceptions import Ignore
+from celery.exceptions import Ignore, Reject, SoftTimeLimitExceeded, TimeLimitExceeded
 from celery.signals import task_postrun, task_prerun
 from celery.utils.log import get_task_logger
 from opentelemetry import context, trace
@@ -17,15 +19,16 @@ from redis.exceptions import RedisError
 
 from sutazai_runtime.clients import state as shared
 from sutazai_runtime.clients.broker.recorder import record_now
+from sutazai_runtime.clients.claims import Claim, Claimed
 from sutazai_runtime.clients.erasure.marks import CleanupFailed, Submission, drop_erased, notice_command
 from sutazai_runtime.clients.inference import backend_of, failed
 from sutazai_runtime.clients.memory.passages import memory_of
 from sutazai_runtime.clients.results import results_of
 from sutazai_runtime.clients.streaming import Pieces, Superseded
 from sutazai_runtime.clients.task_keys import TaskKeys
-from sutazai_runtime.clients.usage import budgets
+from sutazai_runtime.clients.usage import budgets, presence
 from sutazai_runtime.core import tracing
-from sutazai_runtime.core.errors import InvalidRequest, Unavailable, reason_of
+from sutazai_runtime.core.errors import TEMPORARY, InvalidRequest, Stopped, Unavailable, reason_of
 from sutazai_runtime.core.routing import HEALTH, IN_ORDER, UNORDERED, TaskSettings
 from sutazai_runtime.core.settings import InferenceSettings, MemorySettings, RedisSettings
 from sutazai_runtime.schemas.chat import ChatRequest
@@ -40,6 +43,9 @@ log = get_task_logger(__name__)
 # On a retry that only deletes the data of an erased task.
 ERASED_HEADER = "sutazai_erased"
 CANCELLED = {"status": "failed", "reason": "Cancelled: the client has left"}
+TEMPORARY_ERRORS = (Unavailable, RedisError, Stopped, SoftTimeLimitExceeded, TimeLimitExceeded)
+# The bounds of the time after which the copy of a running task is checked again.
+SHORTEST_DELAY_SECONDS, LONGEST_DELAY_SECONDS = 2, 30
 # Each by an argument that the others don't have.
 KINDS: dict[str, type[TaskRequest]] = {
     "chat": ChatRequest,
@@ -75,6 +81,13 @@ def who_waits(request: Any) -> str:
     return reply_to if reply_to.startswith(shared.ANSWERS) else ""
 
 
+def failure(request: TaskRequest, keys: TaskKeys, error: BaseException) -> dict[str, Any]:
+    """A chat or an embedding has a client that waits, and that may retry with the same idempotency key."""
+    result = failed(request, reason_of(error))
+    has_client = keys.origin and isinstance(request, ChatRequest | EmbeddingRequest)
+    return {TEMPORARY: True, **result} if has_client and isinstance(error, TEMPORARY_ERRORS) else result
+
+
 class Tools:
     """What tasks work with. Made in the worker's process that uses it: connections don't survive a fork."""
 
@@ -91,17 +104,35 @@ class Tools:
     def backend(self) -> Backend:
         return backend_of(self._inference, memory_of(self._memory))
 
-    def generate(self, request: TaskRequest, keys: TaskKeys, channel: str, repeated: bool) -> dict[str, Any]:
+    def generate(
+        self,
+        request: TaskRequest,
+        keys: TaskKeys,
+        channel: str,
+        repeated: bool,
+        accepted: Callable[[], None] = lambda: None,
+    ) -> dict[str, Any]:
         """The task's result. A client's mistake is a result too, so that it leaves no dead letter."""
         pieces = Pieces(self.state, keys.task_id, channel, keys.tenant if keys.scoped else None)
         with contextlib.closing(pieces):
             streamed = pieces.take_over() if isinstance(request, ChatRequest) and request.chat.stream else ""
             try:
-                result = supervised(self.state, self.backend, request, keys, pieces.add, streamed, repeated)
+                result = supervised(self.state, self.backend, request, keys, pieces.add, streamed, repeated, accepted)
             except InvalidRequest as error:
-                return failed(request, reason_of(error))
+                return failure(request, keys, error)
             pieces.finish()
             return result
+
+    def store(self, answer: Answer) -> Mapping[str, Any] | None:
+        """Returns the stored result. A temporary failure is only reported to the waiting agent."""
+        if not answer.value.get(TEMPORARY):
+            return write_one(self.state, answer)
+        commands = budgets.finish_commands(answer.keys.origin, budgets.charge_for(answer.value))
+        if answer.channel:
+            commands.append(notice_command(answer.keys, answer.channel, answer.value, math.inf))
+        for command in (*commands, presence.dismiss_command(answer.keys)):
+            self.state.run(command)
+        return None
 
     def release(self, keys: TaskKeys, channel: str, cancelled: Cancelled) -> None:
         """Frees the leases of a cancelled task, and its reserved tokens unless the model has used some."""
@@ -170,14 +201,20 @@ def register(app: Celery, settings: TaskSettings, tools: Tools) -> None:
                     return
             log.error("the erased task %s may have left data. Repeat the erasure: %r", request.id, error)
 
-        def check_later(self, request: TaskRequest) -> None:
-            """Queues a copy of a superseded task, which runs only if the other attempt is lost. No error here may fail that attempt."""
+        def check_later(self, request: TaskRequest, keys: TaskKeys) -> None:
+            """Queues a copy of a task that another worker runs, in case that attempt ends without a result. No error here may fail that attempt."""
+            age = time.time() - (keys.submitted_at or 0)
+            delay = min(max(age / 4, SHORTEST_DELAY_SECONDS), LONGEST_DELAY_SECONDS)
+            # The copy checks again.
+            with contextlib.suppress(Exception):
+                if self.drop_if_erased(self.request.id, request):
+                    return
             try:
-                if not self.drop_if_erased(self.request.id, request):
-                    self.signature_from_request(countdown=settings.time_limit_seconds / 2).apply_async()
+                self.signature_from_request(countdown=delay).apply_async()
             # Celery, kombu, amqp and the sockets below have an exception each.
             except Exception as error:
-                log.warning("cannot queue a copy of the superseded task %s: %r", self.request.id, error)
+                # This message may be the task's only one: the other worker's was redelivered if it lost its connection.
+                raise Reject(error, requeue=True) from error
 
         def on_failure(self, exc: Exception, task_id: str, args: object, kwargs: dict[str, Any], einfo: object) -> None:
             request = request_of(kwargs)
@@ -185,9 +222,9 @@ def register(app: Celery, settings: TaskSettings, tools: Tools) -> None:
                 if self.drop_if_erased(task_id, request):
                     return
             keys = TaskKeys.of(task_id, self.request, request)
-            answer = write_one(tools.state, Answer(keys, failed(request, reason_of(exc)), who_waits(self.request)))
+            answer = tools.store(Answer(keys, failure(request, keys, exc), who_waits(self.request)))
             try:
-                if not self.drop_if_erased(task_id, request):
+                if answer and not self.drop_if_erased(task_id, request):
                     tools.record(app, task_id, request, answer)
             except Unavailable as error:
                 log.error("cannot record the failed task %s in the history: %s", task_id, error)
@@ -200,22 +237,27 @@ def register(app: Celery, settings: TaskSettings, tools: Tools) -> None:
                 return
             keys = TaskKeys.of(task_id, task.request, request)
             earlier = results_of(tools.state.unconfirmed, [keys]).get(keys)  # `write_one` confirms it
+            claim = Claim(tools.state, keys)
             try:
-                value = earlier or tools.generate(request, keys, channel, task.request.retries > 0)
-                # Otherwise a later task with the same ID could take this result. If Redis is down, `write_one` waits for it.
-                with contextlib.suppress(RedisError):
-                    if task.drop_if_erased(task_id, request, last=False):
-                        return
-                answer = write_one(tools.state, Answer(keys, value, channel, is_last_task=not earlier))
-                if not task.drop_if_erased(task_id, request):
+                with contextlib.nullcontext(False) if earlier else claim.held() as waited:
+                    earlier = results_of(tools.state.unconfirmed, [keys]).get(keys) if waited else earlier
+                    value = earlier or tools.generate(
+                        request, keys, channel, task.request.retries > 0, claim.generating
+                    )
+                    # Otherwise a later task with the same ID could take this result. If Redis is down, `write_one` waits for it.
+                    with contextlib.suppress(RedisError):
+                        if task.drop_if_erased(task_id, request, last=False):
+                            return
+                    answer = tools.store(Answer(keys, value, channel, is_last_task=not earlier))
+                if answer and not task.drop_if_erased(task_id, request):
                     # If this fails, the task is retried and finds its result.
                     tools.record(app, task_id, request, answer)
             except Cancelled as cancelled:
                 log.info("cancelled the task %s, because its client has left", task_id)
                 tools.release(keys, channel, cancelled)
                 task.drop_if_erased(task_id, request)
-            except Superseded:
-                task.check_later(request)
+            except (Claimed, Superseded):
+                task.check_later(request, keys)
             except Exception:
                 if not task.drop_if_erased(task_id, request):
                     raise

@@ -14,7 +14,7 @@ from pydantic_core import to_json
 from typing_extensions import TypedDict
 
 from sutazai_runtime.agent.body import body_of
-from sutazai_runtime.agent.handling import Problem, submit
+from sutazai_runtime.agent.handling import Problem, take
 from sutazai_runtime.agent.idempotency import identified, occasion_of
 from sutazai_runtime.agent.model_api.errors import refusal
 from sutazai_runtime.agent.model_api.fields import Body
@@ -95,7 +95,8 @@ def add_embeddings(app: FastAPI, settings: AgentSettings, service: Service) -> N
             name = "" if wanted.model == DEFAULT_MODEL else model.name
             task = validated({**whose(request), **fields, "model": name}, EmbeddingRequest)
             task = identified(task, occasion_of(repetition_headers(request), edge_request_id(request)))
-            answer = answered(await submit(service, task, settings.chat_seconds), settings.chat_seconds)
+            result = await service.wait(await take(service, task), task.tenant_id, settings.chat_seconds)
+            answer = await answered(service, task, result, settings.chat_seconds)
             if "vectors" not in answer:
                 raise Problem(HTTPStatus.CONFLICT, "the task ID is already used by a different request")
         except Problem as problem:

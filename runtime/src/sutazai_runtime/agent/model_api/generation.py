@@ -12,11 +12,11 @@ from typing import Any, Protocol
 from fastapi import Request
 from fastapi.responses import JSONResponse, Response, StreamingResponse
 
-from sutazai_runtime.agent.handling import Problem, outcome_of, take
+from sutazai_runtime.agent.handling import Problem, take
 from sutazai_runtime.agent.idempotency import LAST_EVENT, Place, Reader, identified, occasion_of
 from sutazai_runtime.agent.model_api.fields import GenerationBody
 from sutazai_runtime.agent.model_api.models import model_for
-from sutazai_runtime.agent.model_api.submission import answered, repetition_headers, whose
+from sutazai_runtime.agent.model_api.submission import answered, is_library_retry, repetition_headers, whose
 from sutazai_runtime.agent.parsing import edge_request_id, validated
 from sutazai_runtime.agent.service import Answer, Service
 from sutazai_runtime.agent.settings import DEFAULT_MODEL, AgentSettings
@@ -59,30 +59,45 @@ def tool_calls_of(task_id: uuid.UUID, answer: Answer) -> list[ToolCall]:
     ]
 
 
-class Generation:
-    """Raises Problem for an invalid request."""
+def seeded(task: ChatRequest, occasion: uuid.UUID) -> ChatRequest:
+    """A worker that replaces a failed one has to choose the same words."""
+    options = {name: task.chat.options[name] for name in FIRST_OPTIONS if name in task.chat.options}
+    options.setdefault("seed", occasion.int % 2**31)
+    return task.model_copy(update={"chat": task.chat.model_copy(update={"options": options | task.chat.options})})
 
-    def __init__(self, request: Request, body: GenerationBody, chat: Chat, settings: AgentSettings) -> None:
+
+class Generation:
+    def __init__(
+        self, request: ChatRequest, model: str, occasion: uuid.UUID, resumed: Place | None, seconds: float
+    ) -> None:
+        self._request, self._resumed, self._seconds = request, resumed, seconds
+        self._task = identified(seeded(request, occasion), occasion)
+        self._first = Place.first(occasion, self._task)
+        if resumed and resumed.task != self._first.task:
+            raise Problem(
+                HTTPStatus.BAD_REQUEST, f"{LAST_EVENT} belongs to a different request. Resend the original request"
+            )
+        self.task_id, self.model = uuid.UUID(str(self._task.task_id)), model
+
+    @classmethod
+    async def of(
+        cls, request: Request, body: GenerationBody, chat: Chat, settings: AgentSettings, service: Service
+    ) -> Generation:
+        """Raises Problem for an invalid request."""
         headers = repetition_headers(request)
-        self._resumed = Place.of(headers)
-        occasion = self._resumed.occasion if self._resumed else occasion_of(headers, edge_request_id(request))
+        resumed = Place.of(headers)
+        occasion = resumed.occasion if resumed else occasion_of(headers, edge_request_id(request))
         owner = whose(request)
         model = model_for(settings.models, body.model, "chat")
         if not model.images and any(message.images for message in chat.messages):
             raise Problem(HTTPStatus.BAD_REQUEST, f"the model '{model.name}' does not accept images", param="model")
-        options = {name: chat.options[name] for name in FIRST_OPTIONS if name in chat.options}
-        # A worker that replaces a failed one has to choose the same words.
-        options.setdefault("seed", occasion.int % 2**31)
-        name = "" if body.model == DEFAULT_MODEL else model.name
-        chat = chat.model_copy(update={"model": name, "options": options | chat.options, "stream": body.stream})
+        chat = chat.model_copy(
+            update={"model": "" if body.model == DEFAULT_MODEL else model.name, "stream": body.stream}
+        )
         task = validated({**owner, "prompt": chat.messages[-1].content or NO_TEXT, "chat": chat}, ChatRequest)
-        self._task, self._seconds = identified(task, occasion), settings.chat_seconds
-        self._first = Place.first(occasion, self._task)
-        if self._resumed and self._resumed.task != self._first.task:
-            raise Problem(
-                HTTPStatus.BAD_REQUEST, f"{LAST_EVENT} belongs to a different request. Resend the original request"
-            )
-        self.task_id, self.model = uuid.UUID(str(self._task.task_id)), model.name
+        if not body.stream and is_library_retry(request) and (earlier := await service.take_abandoned(task)):
+            occasion = uuid.UUID(earlier)
+        return cls(task, model.name, occasion, resumed, settings.chat_seconds)
 
     async def respond(self, service: Service, output: Format) -> Response:
         task_id, stream_wanted, since = str(self.task_id), self._task.chat.stream, 0.0
@@ -91,9 +106,14 @@ class Generation:
             await take(service, self._task)
         attending = service.attending(task_id, self._task, since)
         if not stream_wanted:
-            async with attending:
-                result = await service.wait(task_id, self._task.tenant_id, self._seconds)
-            return JSONResponse(output.whole(answered(outcome_of(task_id, self._task, result), self._seconds)))
+            result = None
+            try:
+                async with attending:
+                    result = await service.wait(task_id, self._task.tenant_id, self._seconds)
+            finally:
+                if result is None:
+                    service.abandon(self._request, self._first.occasion.hex)
+            return JSONResponse(output.whole(await answered(service, self._task, result, self._seconds)))
 
         async def attended() -> AsyncIterator[str]:
             async with attending:
@@ -141,7 +161,7 @@ class Generation:
             elif time.monotonic() - sent_at > COMMENT_SECONDS:
                 yield ": wait\n\n"
                 sent_at = time.monotonic()
-        answer = answered(outcome_of(task_id, self._task, result), self._seconds)
+        answer = await answered(service, self._task, result, self._seconds)
         # These count as more text, so that a client that resumes after them does not get them twice.
         rest = [answer[key] for key in ("reasoning", "tool_calls") if key in answer]
         repeated = bool(rest) and not reader.unread(json.dumps(rest, sort_keys=True))

@@ -42,7 +42,7 @@ def add_model_api(app: FastAPI, settings: AgentSettings, service: Service, consu
     ) -> Response:
         try:
             body = parsed(await body_of(request, settings), kind, settings)
-            generation = Generation(request, body, body.chat(), settings)
+            generation = await Generation.of(request, body, body.chat(), settings, service)
             return await while_connected(request, generation.respond(service, output(generation, body)))
         except Problem as problem:
             return refusal(problem)

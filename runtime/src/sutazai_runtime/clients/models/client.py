@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import time
 from collections import deque
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, TypeVar
@@ -13,16 +14,18 @@ import httpx
 from sutazai_runtime.clients import model_call
 from sutazai_runtime.clients.host_client import HostClient
 from sutazai_runtime.clients.models.interruptible import InterruptibleTransport
-from sutazai_runtime.clients.models.servers import ModelServers, error_for
+from sutazai_runtime.clients.models.servers import Busy, MalformedCall, ModelServers, error_for
 from sutazai_runtime.core import tracing
 from sutazai_runtime.core.errors import InvalidRequest, Refused, Unavailable
 from sutazai_runtime.core.settings import InferenceSettings
+from sutazai_runtime.schemas.messages import Chat
 from sutazai_runtime.schemas.task import MemoryStore
 
 Found = TypeVar("Found")
 INCOMPLETE = "the model server closed the stream before the output was complete"
 # With this header, the proxy in front of a model server sends FULL instead of queueing the request.
 NO_QUEUE, FULL = {"X-Sutazai-No-Queue": "1"}, (429, "busy")
+FIRST_PAUSE_SECONDS, LONGEST_PAUSE_SECONDS = 0.1, 2.0
 
 
 @contextlib.contextmanager
@@ -74,6 +77,29 @@ class ModelClient:
         self._servers = ModelServers(settings.url)
         self._client = HostClient(settings, settings.url.startswith("https:"), InterruptibleTransport)
 
+    def chat(self, chat: Chat, tell: Callable[[str], None]) -> dict[str, Any]:
+        """The same seed would repeat a malformed tool call, so it gets one more attempt with another seed."""
+        told = False
+
+        def noting(text: str) -> None:
+            nonlocal told
+            told = told or bool(text and chat.stream)
+            tell(text)
+
+        try:
+            try:
+                return self._chat(chat, noting)
+            except MalformedCall:
+                if told:
+                    raise  # the client has a part of this output
+            options = chat.options | {"seed": (chat.options.get("seed", 0) + 1) % 2**31}
+            return self._chat(chat.model_copy(update={"options": options}), tell)
+        except MalformedCall as error:
+            raise Refused(str(error)) from error
+
+    def _chat(self, chat: Chat, tell: Callable[[str], None]) -> dict[str, Any]:
+        raise NotImplementedError
+
     def _authorization(self) -> dict[str, str]:
         """The file is read for each request, so that a new key needs no restart."""
         file = self._settings.api_key_file
@@ -88,12 +114,26 @@ class ModelClient:
 
     @contextlib.contextmanager
     def _asked(self, path: str, body: Mapping[str, Any]) -> Iterator[httpx.Response]:
-        """A good answer, which isn't read yet."""
+        """A successful response whose body has not been read."""
         try:
             with contextlib.ExitStack() as stack:
-                yield self._answer(stack, path, body)
+                yield self._answer_when_ready(stack, path, body)
         except (httpx.HTTPError, OSError) as error:
             raise Unavailable(f"the model server at {self._url} is unreachable: {error!r}") from error
+
+    def _answer_when_ready(self, stack: contextlib.ExitStack, path: str, body: Mapping[str, Any]) -> httpx.Response:
+        """Waits in this worker, because a retry through RabbitMQ would put the task behind all others."""
+        call, pause = model_call.current(), FIRST_PAUSE_SECONDS
+        deadline = time.monotonic() + (self._settings.timeout_seconds if call.patient else 0)
+        while True:
+            try:
+                return self._answer(stack, path, body)
+            except Busy as error:
+                if time.monotonic() + pause > deadline:
+                    raise Unavailable(str(error)) from error
+            time.sleep(pause)
+            call.check()
+            pause = min(2 * pause, LONGEST_PAUSE_SECONDS)
 
     def _answer(self, stack: contextlib.ExitStack, path: str, body: Mapping[str, Any]) -> httpx.Response:
         """The response of the first server with a free slot. If all are full, the request waits in a server's queue."""
@@ -105,6 +145,7 @@ class ModelClient:
         addresses = self._servers.in_order(call.route if self._settings.prefix_routing else "")
         attempts = deque((address, len(addresses) == 1) for address in addresses)
         problem: Exception = Unavailable(f"no model server found at {self._url.host}")
+        busy: Busy | None = None
         while attempts:
             address, may_queue = attempts.popleft()
             request = api.build_request(
@@ -128,6 +169,7 @@ class ModelClient:
                 attempt.callback(answer.close)
                 if answer.status_code == 200:
                     self._servers.used(address)
+                    call.accepted()
                     stack.push(attempt.pop_all())
                     return answer
                 text = answer.read().decode(errors="replace")
@@ -136,4 +178,5 @@ class ModelClient:
                 problem = error_for(answer.status_code, text, path)
                 if isinstance(problem, Refused):
                     raise problem
-        raise problem
+                busy = problem if isinstance(problem, Busy) else busy
+        raise busy or problem

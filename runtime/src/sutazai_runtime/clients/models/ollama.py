@@ -46,7 +46,7 @@ class HttpBackend(OllamaEmbeddings):
 
         return self._read("/api/generate", body, found)
 
-    def chat(self, chat: Chat, tell: Callable[[str], None]) -> dict[str, Any]:
+    def _chat(self, chat: Chat, tell: Callable[[str], None]) -> dict[str, Any]:
         # Ollama cannot force a call, and a format would prevent every call.
         if not (chat.tools and (chat.must_call_tool or chat.output_schema is not None)):
             try:

@@ -36,7 +36,7 @@ class OpenAiBackend(ModelClient):
         model_call.current().count(*output.tokens)
         return output.text
 
-    def chat(self, chat: Chat, tell: Callable[[str], None]) -> dict[str, Any]:
+    def _chat(self, chat: Chat, tell: Callable[[str], None]) -> dict[str, Any]:
         if "num_predict" not in chat.options:
             streamed: list[str] = []
 

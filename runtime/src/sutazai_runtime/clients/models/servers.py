@@ -35,6 +35,14 @@ class NoEfforts(InvalidRequest):
     """Ollama can only turn the model's reasoning on or off."""
 
 
+class MalformedCall(Refused):
+    """The model server cannot parse a tool call that the model has written."""
+
+
+class Busy(Unavailable):
+    """The model server is full, or is loading its model."""
+
+
 def error_for(status: int, text: str, path: str = "") -> Refused | Unavailable:
     """Classifies a model server's error response: the client's mistake, the platform's fault, or worth a retry."""
     if any(phrase in text for phrase in OVERFLOW):
@@ -50,11 +58,15 @@ def error_for(status: int, text: str, path: str = "") -> Refused | Unavailable:
         return NoTools("the model's template does not support tools")
     if "think value" in text:
         return NoEfforts("the model has no levels of reasoning effort")
+    if "error parsing tool call" in text:
+        return MalformedCall("the model wrote a tool call that the model server cannot parse")
     # Ollama reports a prompt without any token with status 500.
     if "no input provided" in text:
         return InvalidRequest("the prompt has no text that the model can read")
     # Clients see the message, and the text of a 401 can quote the API key.
     message = f"the model server returned {status}: {'the API key is invalid' if status == 401 else text[:200]}"
+    if status in (429, 503) and "insufficient_quota" not in text:
+        return Busy(message)
     # llama-server returns 501 for embeddings from a chat model.
     if status in (408, 429) or (status >= 500 and status != 501):
         return Unavailable(message)

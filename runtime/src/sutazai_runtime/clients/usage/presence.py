@@ -37,6 +37,11 @@ def cancel_command(keys: TaskKeys) -> list[Any]:
     return ["EVAL", _CANCEL, 1, keys.client, PRESENT, repr(keys.submitted_at), MARK_SECONDS]
 
 
+def dismiss_command(keys: TaskKeys) -> list[Any]:
+    """Sets the mark even if the task has a client, which then submits the task again unless it is notified first."""
+    return ["SET", keys.client, repr(keys.submitted_at), "EX", MARK_SECONDS]
+
+
 def cancelled_since(value: Any, submitted_at: float) -> bool:
     """Whether the key's value is the mark of a submission at or after this time."""
     return isinstance(value, str) and value != PRESENT and float(value) >= submitted_at

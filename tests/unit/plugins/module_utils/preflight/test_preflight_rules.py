@@ -407,3 +407,22 @@ def test_off_without_quotes(name, refused):
     found = inventory("postgresql", "patroni", **{name: False})
     found.roles["patroni"] = RoleSpec("patroni", {name: {"type": "str", "choices": ["off", "on"]}})
     assert bool(typed.types(found)) is refused
+
+
+def api_with(**timeout):
+    return {"routes": [{"path": "/v1", "service": "agents"}], "services": [{"name": "agents", **timeout}]}
+
+
+@pytest.mark.parametrize(
+    ("values", "named"),
+    [
+        ({"gateway_routes": api_with(idle_timeout_seconds=930), "celery_inference_timeout_seconds": 899}, []),
+        ({"gateway_routes": api_with(idle_timeout_seconds=300)}, ["idle_timeout_seconds"]),
+        ({"gateway_routes": api_with()}, ["idle_timeout_seconds"]),
+        ({"gateway_routes": api_with(idle_timeout_seconds=300), "platform_model_deadline_seconds": 240}, []),
+        ({"gateway_routes": {"routes": 7}, "celery_time_limit_seconds": "300"}, ["celery_time_limit_seconds"]),
+    ],
+)
+def test_a_timeout_below_the_models_deadline_is_a_warning(values, named):
+    found = pairs.model_deadline(inventory("gateways", "celery", **values))
+    assert [problem.what.split()[0] for problem in found if problem.warning] == named

@@ -152,3 +152,14 @@ def test_clones_of_a_host_that_has_left_stay():
 def test_a_restart_does_not_wait_for_replicas_without_room(running, error, whole, settled):
     waiting = {"ServiceID": "s", "DesiredState": "running", "Status": {"State": "pending", "Err": error}}
     assert (removal.unsettled([], [waiting], [service(running, running + 1)], {"s"}, whole) == []) is settled
+
+
+@pytest.mark.parametrize(
+    ("state", "desired", "seconds"),
+    [("running", "shutdown", 915), ("running", "running", 0), ("shutdown", "shutdown", 0)],
+)
+def test_a_drain_waits_for_the_grace_period_of_a_stopping_container(state, desired, seconds):
+    spec = {"ContainerSpec": {"StopGracePeriod": 915 * 10**9}}
+    stopping = {"NodeID": worker(1).id, "Status": {"State": state}, "DesiredState": desired, "Spec": spec}
+    assert removal.grace_seconds([worker(1)], [stopping]) == seconds
+    assert removal.grace_seconds([worker(1, state="down")], [stopping]) == 0
