@@ -273,8 +273,8 @@ def test_a_removed_node_loses_its_access_to_the_applications(platform):
     print(f"\nremoval of a node: {ledger.figures()}")
     assert (ledger.losses(), ledger.failed, access()) == ({}, [], [])
 
-    member = platform.group("volumes")[0].address
-    probes = [f"timeout 5 bash -c ': </dev/tcp/{member}/{port}'" for port in (24011, 8433, 5432)]
+    ports = {"volumes": 24011, "backup": 8433, "postgresql": 5432}
+    probes = [f"timeout 5 bash -c ': </dev/tcp/{platform.group(of)[0].address}/{port}'" for of, port in ports.items()]
     assert all(map(succeeds, probes))
     with edited_hosts() as everything:
         del everything["children"]["agents_removed"], everything["hosts"][name]
