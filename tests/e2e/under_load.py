@@ -224,6 +224,7 @@ def edited_hosts():
     hosts = yaml.safe_load(path.read_text())
     yield hosts["all"]
     path.write_text(yaml.safe_dump(hosts, sort_keys=False))
+    subprocess.run(["env", "SIZE=small", sys.executable, "-m", "lab", "hosts"], cwd=CHECKOUT, check=True)
 
 
 def add_hosts(indexes: dict[str, int], groups: tuple[str, ...]) -> None:
@@ -232,7 +233,6 @@ def add_hosts(indexes: dict[str, int], groups: tuple[str, ...]) -> None:
             everything["hosts"][name] = {"platform_address": LAB.address(index)}
             for group in groups:
                 everything["children"][group]["hosts"][name] = None
-    subprocess.run(["env", "SIZE=small", sys.executable, "-m", "lab", "hosts"], cwd=CHECKOUT, check=True)
 
 
 #: Each command succeeds while its host has that part of the access to the applications' data.
