@@ -15,7 +15,11 @@ releases:
         - Routes have host names, ACME certificates, session affinity, a browser login, a body limit and an option to keep the prefix.
         - The playbooks ``application_release``, ``application_rollback`` and ``application_exec`` work on one application.
         - All timeouts of a model request follow ``platform_model_deadline_seconds`` (900). A stream that makes progress continues beyond it.
+        - The agents serve Anthropic's Messages API at ``/v1/messages``.
       minor_changes:
+        - Reasoning and tool arguments are streamed in order. Tool namespaces, ``top_k``, ``min_p``, ``repetition_penalty`` and ``chat_template_kwargs`` work.
+        - A request can have 10 MiB, which fits photos and large batches of embeddings.
+        - Results take at most 40 % of Redis, and 20 % for one tenant. Older ones are read from the history.
         - Host certificates renew themselves until the CA expires. The first run issues new ones, unless ``pki_renew_automatically`` is false.
         - An application can have several PostgreSQL databases. ``examples/durable_jobs`` runs durable jobs with DBOS and ``SUTAZAI_SLOT``.
         - New services get stable addresses where the kernels have IPVS. ``pull_policy`` and ``restart`` in ``depends_on`` apply.

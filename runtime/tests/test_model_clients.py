@@ -97,7 +97,10 @@ def openai_resume(scripted):
 
     scripted.script(ollama("Let me", " look.", call("Place", city="Paris")))
     whole = stream()
-    assert (content(whole)[0], len(content(whole)[1])) == ("Let me look.", 1)
+    assert (content(whole)[0], [each.function.arguments for each in content(whole)[1]]) == (
+        "Let me look.",
+        ["", '{"city": "Paris"}'],
+    )
     for number, last in enumerate(whole, 1):
         rest = stream(**{"Last-Event-ID": last.event_id})
         assert (content([*whole[:number], *rest]), rest[-1].choices[0].finish_reason) == (content(whole), "tool_calls")
@@ -110,7 +113,7 @@ def openai_responses(scripted):
     for event in events:
         pydantic.TypeAdapter(ResponseStreamEvent).validate_python(event.to_dict())
     output = events[-1].response.output
-    assert [item.type for item in output] == ["message", "reasoning", "function_call"]
+    assert [item.type for item in output] == ["reasoning", "message", "function_call"]
     result = {
         "type": "function_call_output",
         "call_id": output[2].call_id,

@@ -2,14 +2,20 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 
 import pytest
-from scripted_models import ollama
-from test_agent_http import ask
-from test_model_requests import AGENT, CHAT, RESPONSES, image, post
+from celery import Celery
+from scripted_models import call, ollama
+from test_agent_http import Recorded, ask
+from test_model_backends import events
+from test_model_requests import AGENT, CHAT, EMBEDDINGS, RESPONSES, VALID, image, post
 
 from sutazai_runtime.agent.service import LocalService
+from sutazai_runtime.clients.broker.app import configuration
+from sutazai_runtime.clients.broker.publisher import Publisher, TooLarge
+from sutazai_runtime.core.routing import UNORDERED, TaskSettings
 
 SCHEMA = {"type": "object", "description": "Inner"}
 
@@ -53,6 +59,64 @@ def test_a_formats_description_becomes_the_schemas(given, expected):
         assert AGENT.service.submitted[0].chat.output_schema == {"type": "object", "description": expected}
 
 
+def test_a_photo_and_a_large_batch_of_texts_are_accepted():
+    assert with_image(CHAT, "data:image/jpeg;base64," + "AAAA" * 2_000_000).status_code == 200
+    assert post(EMBEDDINGS, input=["a" * 4000] * 2048).status_code == 200
+
+
+def test_a_task_that_rabbitmq_would_not_take_is_rejected_before_it_is_sent():
+    """Escapes triple the size of this text."""
+    app = Celery("tests", set_as_current=False)
+    app.conf.update(configuration(TaskSettings()))
+    publisher = Publisher(app, 1)
+    with pytest.raises(TooLarge) as raised:
+        asyncio.run(publisher.publish(UNORDERED, "id", {"texts": ["я" * 1_000_000] * 3}, "", 1))
+    assert publisher.finished()
+    assert ask(Recorded(error=raised.value), path=EMBEDDINGS, json={"input": "a"}).status_code == 413
+
+
+def sent_to(scripted, backend, path, **fields):
+    scripted.script(ollama("Hi") if backend == "http" else events({"content": "Hi"}))
+    service = LocalService(scripted.backend(backend=backend), 1, 9)
+    return ask(service, path=path, json={**VALID[path], **fields}), *scripted.requests
+
+
+def test_sampling_fields_and_earlier_reasoning_reach_both_kinds_of_server(scripted):
+    earlier = {"role": "assistant", "content": "Done.", "reasoning_content": "I pick 7."}
+    fields = {"top_k": 20, "min_p": 0.1, "repetition_penalty": 1.1, "chat_template_kwargs": {"enable_thinking": False}}
+    _response, sent = sent_to(scripted, "openai", CHAT, messages=[earlier], **fields)
+    assert sent.items() >= {**fields, "repeat_penalty": 1.1, "messages": [earlier]}.items()
+    _response, sent = sent_to(scripted, "http", CHAT, messages=[earlier], **fields)
+    assert sent["options"].items() >= {"top_k": 20, "min_p": 0.1, "repeat_penalty": 1.1}.items()
+    assert (sent["think"], sent["messages"][0]["thinking"]) == (False, "I pick 7.")
+    (response,) = sent_to(scripted, "http", CHAT, chat_template_kwargs={"style": "short"})
+    assert response.status_code == 400 and "enable_thinking" in response.text
+
+
+def test_leading_system_messages_become_one_and_a_refusal_becomes_text():
+    refusal = {"role": "assistant", "content": [{"type": "refusal", "refusal": "No."}]}
+    messages = [{"role": "developer", "content": "Use French."}, refusal, {"role": "system", "content": "Later."}]
+    for path, fields in (
+        (RESPONSES, {"instructions": "Be brief.", "input": messages}),
+        (CHAT, {"messages": [{"role": "system", "content": "Be brief."}, *messages]}),
+    ):
+        post(path, **fields)
+        contents = [each.content for each in AGENT.service.submitted[0].chat.messages]
+        assert contents == ["Be brief.\n\nUse French.", "No.", "Later."]
+
+
+def test_a_function_in_a_namespace_keeps_its_name_for_the_client(scripted):
+    find = {"type": "function", "name": "find"}
+    tools = [find, {"type": "namespace", "name": "tickets", "tools": [find]}]
+    scripted.script(ollama(call("tickets__find")), ollama("None."))
+    service = LocalService(scripted.backend(), 1, 9)
+    (item,) = ask(service, path=RESPONSES, json={"input": "Hi", "tools": tools}).json()["output"]
+    assert [each["function"]["name"] for each in scripted.requests[0]["tools"]] == ["find", "tickets__find"]
+    assert (item["namespace"], item["name"]) == ("tickets", "find")
+    ask(LocalService(scripted.backend(), 1, 9), path=RESPONSES, json={"input": [item], "tools": tools})
+    assert scripted.requests[1]["messages"][0]["tool_calls"][0]["function"]["name"] == "tickets__find"
+
+
 def test_an_item_with_a_null_type_is_a_message():
     post(RESPONSES, input=[{"type": None, "role": "user", "content": "Hi"}])
     assert [(each.role, each.content) for each in AGENT.service.submitted[0].chat.messages] == [("user", "Hi")]
@@ -68,7 +132,7 @@ def test_a_streams_content_part_is_added_before_its_text(scripted):
     scripted.script(ollama({"thinking": "Hm"}, "Yes"))
     stream = ask(LocalService(scripted.backend(), 1, 9), path=RESPONSES, json={"input": "Hi", "stream": True}).text
     events = [json.loads(line.removeprefix("data: ")) for line in stream.splitlines() if line.startswith("data: ")]
-    for index, kind in enumerate(("output_text", "reasoning_text")):
+    for index, kind in enumerate(("reasoning_text", "output_text")):
         steps = [each["type"] for each in events if each.get("output_index") == index and "content_index" in each]
         expected = ("content_part.added", f"{kind}.delta", f"{kind}.done", "content_part.done")
         assert steps == [f"response.{step}" for step in expected]

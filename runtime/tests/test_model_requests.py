@@ -7,17 +7,23 @@ import typing
 from pathlib import Path
 
 import pytest
+from anthropic.types import MessageCreateParams
 from in_process import InProcessAgent
 from openai.types import CompletionCreateParams, EmbeddingCreateParams, chat, responses
 
 from sutazai_runtime.agent.model_api.chat_body import ChatMessage
+from sutazai_runtime.agent.model_api.fields import SAMPLERS
 from sutazai_runtime.agent.model_api.routes import BODIES
 
-CHAT, RESPONSES, COMPLETIONS, EMBEDDINGS = BODIES
+CHAT, RESPONSES, COMPLETIONS, EMBEDDINGS, MESSAGES = BODIES
 PAGE = (Path(__file__).resolve().parents[2] / "docs/run/models.md").read_text(encoding="utf-8")
 TYPES = (chat.CompletionCreateParams, responses.ResponseCreateParams, CompletionCreateParams, EmbeddingCreateParams)
+TYPES += (MessageCreateParams,)
+#: The fields of other servers' APIs. The manual lists them below its table.
+EXTENSIONS = {"chat_template_kwargs", "min_p", "repetition_penalty", "top_k", *SAMPLERS}
 VALID = {CHAT: {"messages": [{"role": "user", "content": "Hi"}]}, COMPLETIONS: {"prompt": "Hi"}}
 VALID |= dict.fromkeys((RESPONSES, EMBEDDINGS), {"input": "Hi"})
+VALID[MESSAGES] = {**VALID[CHAT], "max_tokens": 9}
 MODELS = [
     {"name": "small", "aliases": ["default"], "context_length": 4096},
     {"name": "org/vision", "aliases": ["gpt-4o"], "images": True},
@@ -40,12 +46,15 @@ def image(url):
 
 
 @pytest.mark.parametrize(("path", "kind"), list(zip(BODIES, TYPES, strict=True)))
-def test_each_of_openais_fields_is_in_one_column_of_the_manual(path, kind):
+def test_each_field_of_the_original_api_is_in_one_column_of_the_manual(path, kind):
     body = BODIES[path]
     (row,) = re.findall(rf"^\| `{path}` \|(.*)\|$", PAGE, re.M)
     columns = [re.findall(r"`(\w+)`", column) for column in row.split("|")]
-    assert columns == [sorted(body.model_fields), sorted(body.REFUSED), sorted(body.HARMLESS)]
-    assert sorted(name for column in columns for name in column) == sorted(fields_of(kind))
+    assert columns == [sorted(set(each) - EXTENSIONS) for each in (body.model_fields, body.REFUSED, body.HARMLESS)]
+    # Anthropic's library sends these fields only in older versions, or for its beta API.
+    declared = fields_of(kind) | ({"mcp_servers", "temperature", "top_p"} if path == MESSAGES else set())
+    assert sorted(name for column in columns for name in column) == sorted(declared - EXTENSIONS)
+    assert [name for name in EXTENSIONS if f"`{name}`" not in PAGE] == []
 
 
 def test_each_field_of_a_message_is_passed_or_refused():
@@ -94,7 +103,7 @@ def test_a_plain_chat_is_the_same_task_as_in_version_0_1():
         (CHAT, {"model": "minilm"}, "model"),
         (CHAT, {"metadata": {"__type__": "bytes", "__value__": "a"}}, "metadata"),
         (EMBEDDINGS, {"model": "small"}, "model"),
-        (RESPONSES, {"tools": [{"type": "web_search", "name": "a"}]}, "tools.0.type"),
+        (RESPONSES, {"tools": [{"type": "web_search", "name": "a"}]}, "tools.0"),
         (RESPONSES, {"input": [{"type": "item_reference", "id": "a"}]}, "input.0"),
         (COMPLETIONS, {"prompt": ["a", "b"]}, "prompt"),
     ],

@@ -91,8 +91,8 @@ TABLE = (
         "runtime",
         "runtime/tests",
         """
-        admission agent_balancing agent_process agent_queue chat decision model_clients partition_worker processes public_modules
-        rabbitmq redis_copier registrar request_properties sentinel slow_requests tasks_broker tracing usage_control wheel
+        admission anthropic agent_balancing agent_process agent_queue chat decision model_clients partition_worker processes public_modules
+        rabbitmq redis_copier registrar request_properties result_budget sentinel slow_requests tasks_broker tracing usage_control wheel
         """,
     ),
 )

@@ -17,7 +17,7 @@ DISK_USAGE = (
     f"1 - node_filesystem_avail_bytes{DISKS}"
     " / (node_filesystem_size_bytes - node_filesystem_free_bytes + node_filesystem_avail_bytes > 0)"
 )
-MODEL_REQUESTS = '{method="POST",route=~"/v1/(tasks|chat/completions|completions|responses|embeddings)"}'
+MODEL_REQUESTS = '{method="POST",route=~"/v1/(tasks|chat/completions|completions|responses|messages|embeddings)"}'
 UP_OR_DOWN = Scale(color="red", steps=[(1, "green")], texts={0: "Down", 1: "Up"})
 FULLNESS = Scale("ratio", "green", [(0.8, "orange"), (0.9, "red")])
 

@@ -60,7 +60,7 @@ agent_log_driver: journald
 agent_log_options: "{{ {'tag': 'sutazai-agent'} if agent_log_driver == 'journald' else {} }}"
 
 # Limits on requests
-agent_max_body_bytes: 1048576
+agent_max_body_bytes: 10485760
 agent_max_json_values: 50000
 agent_max_json_depth: 64
 agent_max_string_characters: 1000000

@@ -265,7 +265,7 @@ argument_specs:
       agent_max_body_bytes:
         description: Maximum size of a request body or gRPC message, in bytes. HAProxy has its own limit; see C(docs/run/workers.md#request-limits).
         type: int
-        default: 1048576
+        default: 10485760
       agent_max_json_values:
         description: Maximum number of JSON values in a request body.
         type: int

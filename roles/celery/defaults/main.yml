@@ -19,6 +19,8 @@ celery_time_limit_seconds: "{{ platform_model_deadline_seconds | default(900) | 
 celery_retries: 5
 celery_deliveries: 10
 celery_longest_pause_seconds: 60
+celery_results_memory_percent: 40
+celery_results_tenant_memory_percent: 20
 
 # Workers
 celery_members: "{{ groups['agents'] }}"

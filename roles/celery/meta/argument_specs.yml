@@ -69,6 +69,14 @@ argument_specs:
         description: Maximum backoff between retries, in seconds.
         type: int
         default: 60
+      celery_results_memory_percent:
+        description: The share of Redis' C(maxmemory) for task results, in percent. Beyond it, the oldest results are read from the history.
+        type: int
+        default: 40
+      celery_results_tenant_memory_percent:
+        description: The share of Redis' C(maxmemory) for one tenant's results, in percent.
+        type: int
+        default: 20
       celery_members:
         description: Hosts that run workers.
         type: list

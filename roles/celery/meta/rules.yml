@@ -14,6 +14,10 @@ rules:
     otherwise: celery_model_slots must be 0 (automatic) or a positive number, but is {{ celery_model_slots }}.
   - holds: "{{ celery_model_slots_concurrency_maximum | int >= 1 }}"
     otherwise: celery_model_slots_concurrency_maximum must be at least 1, but is {{ celery_model_slots_concurrency_maximum }}.
+  - holds: "{{ 1 <= celery_results_memory_percent | int <= 100 }}"
+    otherwise: celery_results_memory_percent must be between 1 and 100, but is {{ celery_results_memory_percent }}.
+  - holds: "{{ 1 <= celery_results_tenant_memory_percent | int <= 100 }}"
+    otherwise: celery_results_tenant_memory_percent must be between 1 and 100, but is {{ celery_results_tenant_memory_percent }}.
   - holds: "{{ celery_deliveries | int >= 1 }}"
     otherwise: celery_deliveries must be at least 1, but is {{ celery_deliveries }}.
   - holds: "{{ celery_inference_backend == 'echo' or celery_inference_model | length > 0 }}"

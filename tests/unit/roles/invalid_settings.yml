@@ -85,6 +85,8 @@ celery:
     celery_inference_model: small
   invalid:
     - [{celery_history_writers: 0}, but is 0]
+    - [{celery_results_memory_percent: 0}, but is 0]
+    - [{celery_results_tenant_memory_percent: 101}, but is 101]
     - [{celery_time_limit_seconds: 0}, but is 0]
     - [{celery_deliveries: 0}, but is 0]
     - [{celery_inference_model: ""}, must be set]

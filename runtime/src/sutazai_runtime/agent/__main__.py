@@ -163,7 +163,7 @@ async def serve(settings: AgentSettings, service: Service, backend: str, history
         )
     )
     listener = listening(settings)
-    rpc = Rpc(settings, service, verifier) if settings.grpc_port else None
+    rpc = Rpc(settings, service, verifier, history.find if history else None) if settings.grpc_port else None
     if rpc:
         await rpc.start()
     serving = asyncio.create_task(http.serve([listener]))

@@ -16,7 +16,7 @@ from sutazai_runtime.agent.consumers import Consumers
 from sutazai_runtime.agent.handling import Problem, take
 from sutazai_runtime.agent.quick_redis import UNAVAILABLE, QuickRedis
 from sutazai_runtime.agent.service import NotTaken, QueueService
-from sutazai_runtime.clients.broker.publisher import NotConfirmed, Rejected
+from sutazai_runtime.clients.broker.publisher import NotConfirmed, Rejected, TooLarge
 from sutazai_runtime.clients.claims import GENERATING
 from sutazai_runtime.clients.inference import failed
 from sutazai_runtime.clients.state import State
@@ -59,12 +59,12 @@ class ControlledService(QueueService):
         cancellable = isinstance(request, ChatRequest) and await self._may_cancel()
         ticket = await self._admission.admit(current_consumer(), request)
         origin = ticket.origin
-        if origin and cancellable:
-            origin = replace(origin, resume_seconds=self._resume_seconds)
+        if origin and isinstance(request, ChatRequest):
+            origin = replace(origin, resume_seconds=self._resume_seconds if cancellable else 0, parts=True)
         keys = TaskKeys(task_id, request.tenant_id, submitted_at=time.time(), origin=origin)
         try:
             await self._submit(keys, request, awaited or bool(ticket.leases))
-        except NotTaken as error:
+        except (NotTaken, TooLarge) as error:
             # RabbitMQ may have an unconfirmed task, so its tokens stay reserved.
             unknown = isinstance(error.__cause__, NotConfirmed) and not isinstance(error.__cause__, Rejected)
             self._redis.in_background((self._admission.release if unknown else self._admission.withdraw)(ticket))
@@ -132,6 +132,9 @@ class ControlledService(QueueService):
     async def is_generating(self, task_id: str, tenant: int) -> bool:
         claim = await self._redis.run("GET", TaskKeys(task_id, tenant).claim)
         return claim is UNAVAILABLE or str(claim).endswith(GENERATING)
+
+    def discard(self, task_id: str, tenant: int) -> None:
+        self._redis.in_background(self._redis.run("DEL", TaskKeys(task_id, tenant).answer))
 
     def abandon(self, request: TaskRequest, occasion: str) -> None:
         self._redis.in_background(self._redis.run("SET", abandoned_key(request), occasion, "EX", RETRY_SECONDS))

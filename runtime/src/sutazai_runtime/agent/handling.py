@@ -11,6 +11,7 @@ from typing_extensions import TypedDict
 
 from sutazai_runtime.agent.reasons import public_reason
 from sutazai_runtime.agent.service import Answer, NotTaken, Overloaded, Service
+from sutazai_runtime.clients.broker.publisher import TooLarge
 from sutazai_runtime.core.errors import InvalidRequest, Stopped, client_error_of
 from sutazai_runtime.schemas.history import SUBMITTED_AT
 from sutazai_runtime.schemas.task import TaskRequest
@@ -98,6 +99,8 @@ async def take(service: Service, request: TaskRequest, awaited: bool = True) -> 
     task_id = str(request.task_id or uuid.uuid4())
     try:
         await service.submit(task_id, request, awaited)
+    except TooLarge as error:
+        raise Problem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, str(error)) from error
     except Overloaded as error:
         raise Busy(HTTPStatus.SERVICE_UNAVAILABLE, f"{error}. Retry later", task_id=task_id) from error
     except NotTaken as error:

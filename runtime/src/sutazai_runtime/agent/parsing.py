@@ -36,11 +36,14 @@ QUOTED_CHARACTERS = 64
 FORBIDDEN = re.compile("[\0\ud800-\udfff]")
 # In a queued message, Kombu would decode such an object as a Python value.
 KOMBU_KEYS = {"__type__", "__value__"}
+# Only the body's size limits an image.
+IMAGE_FIELDS = ("url", "image_url", "data")
 # The setting that limits each list, by the list's location without indexes.
 LISTS: dict[Location, str] = {
     ("messages",): "max_messages",
     ("messages", "content"): "max_message_parts",
     ("stop",): "max_stop_sequences",
+    ("stop_sequences",): "max_stop_sequences",
     ("input",): "max_embedding_inputs",
     ("input", "content"): "max_message_parts",
     ("input", "output"): "max_message_parts",
@@ -132,7 +135,8 @@ def require_at_most(number: int, limit: int, field: str) -> None:
 def _check(value: Any, location: Location, limits: Limits) -> None:
     """Raises for the first value that breaks a limit, also in a field that the model ignores."""
     if isinstance(value, str):
-        _check_length(len(value), limits.max_string_characters, "characters", location)
+        if not (location and location[-1] in IMAGE_FIELDS):
+            _check_length(len(value), limits.max_string_characters, "characters", location)
         _check_characters(value, location)
     elif isinstance(value, float):
         if not math.isfinite(value):

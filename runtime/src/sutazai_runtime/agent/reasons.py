@@ -15,7 +15,7 @@ EXPLAINED = (
     "TimeLimitExceeded",
     "SoftTimeLimitExceeded",
 )
-SERVERS = ("model server", "memory shard", "memory database", "history queue")
+SERVERS = ("model server", "memory shard", "memory database", "history queue", "history database")
 KIND = re.compile(r"(\w+): ")
 # The platform's text can quote a server's response, which can contain a URL or an IP address.
 ADDRESS = re.compile(

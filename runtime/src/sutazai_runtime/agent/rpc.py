@@ -13,7 +13,7 @@ from sutazai_runtime.agent import tasks_pb2, tasks_pb2_grpc
 from sutazai_runtime.agent.callers import CALLER
 from sutazai_runtime.agent.handling import Outcome, submit
 from sutazai_runtime.agent.identity import IdentitySettings, Verifier
-from sutazai_runtime.agent.lookup import find
+from sutazai_runtime.agent.lookup import FindInHistory, find
 from sutazai_runtime.agent.parsing import invalid, parsed
 from sutazai_runtime.agent.rpc_access import RpcAccess
 from sutazai_runtime.agent.service import Service
@@ -32,8 +32,8 @@ def answer_of(outcome: Outcome) -> tasks_pb2.Answer:
 
 
 class Tasks(tasks_pb2_grpc.TasksServicer):
-    def __init__(self, settings: AgentSettings, service: Service) -> None:
-        self._settings, self._service = settings, service
+    def __init__(self, settings: AgentSettings, service: Service, history: FindInHistory | None = None) -> None:
+        self._settings, self._service, self._history = settings, service, history
 
     async def Submit(self, request: Any, context: Any) -> tasks_pb2.Answer:
         body = {name: getattr(request, name) for name in ("tenant_id", "agent_id", "prompt", "recall")}
@@ -46,13 +46,21 @@ class Tasks(tasks_pb2_grpc.TasksServicer):
         return answer_of(await submit(self._service, task, min(wait, longest)))
 
     async def Get(self, request: Any, context: Any) -> tasks_pb2.Answer:
-        return answer_of(await find(self._service, request.task_id, CALLER.get(), request.tenant_id or None))
+        return answer_of(
+            await find(self._service, request.task_id, CALLER.get(), request.tenant_id or None, self._history)
+        )
 
 
 class Rpc:
     """The server, and its health, which says that it doesn't serve before it stops."""
 
-    def __init__(self, settings: AgentSettings, service: Service, verifier: Verifier | None = None) -> None:
+    def __init__(
+        self,
+        settings: AgentSettings,
+        service: Service,
+        verifier: Verifier | None = None,
+        history: FindInHistory | None = None,
+    ) -> None:
         # What a client may send is limited as it is by HTTP.
         # Without so_reuseport a second agent on the same port would take half of the calls, unnoticed.
         self.server = grpc.aio.server(
@@ -61,7 +69,7 @@ class Rpc:
         )
         self.health = HealthServicer()
         health_pb2_grpc.add_HealthServicer_to_server(self.health, self.server)
-        tasks_pb2_grpc.add_TasksServicer_to_server(Tasks(settings, service), self.server)  # type: ignore[no-untyped-call]  # generated without types
+        tasks_pb2_grpc.add_TasksServicer_to_server(Tasks(settings, service, history), self.server)  # type: ignore[no-untyped-call]  # generated without types
         address = f"{settings.host}:{settings.grpc_port}"
         try:
             self.server.add_insecure_port(address)

@@ -85,7 +85,7 @@ class Service(Protocol):
         """Deletes the tenant's results with these IDs."""
 
     def follow(self, task_id: str, request: TaskRequest, seconds: float) -> AsyncIterator[str | Answer]:
-        """Yields the new text ("" during a pause), and then the result. Ends without a result after `seconds` without new text."""
+        """Yields the stream's new text ("" during a pause), and then the result. Gives up after `seconds` without new text."""
 
     def attending(self, task_id: str, request: TaskRequest, since: float) -> AbstractAsyncContextManager[None]:
         """Keeps a chat from being cancelled while its client waits. `since` is just before the submission, or 0 if the client resumes a stream."""
@@ -94,6 +94,10 @@ class Service(Protocol):
     async def is_generating(self, task_id: str, tenant: int) -> bool:
         """False if the task is known to still wait for a worker or a model server."""
         return True
+
+    def discard(self, task_id: str, tenant: int) -> None:
+        """Deletes a delivered result that no client can request again."""
+        return
 
     def abandon(self, request: TaskRequest, occasion: str) -> None:
         """Notes that a request got no result, so that its client's retry can join the task."""
@@ -108,13 +112,6 @@ class Service(Protocol):
         return ()
 
     async def close(self) -> None: ...
-
-
-def output_for(request: TaskRequest, answer: Answer) -> str | None:
-    """The text to stream. None if the task failed, or if a different request used the task ID first."""
-    if answer["status"] == "done" and answer.get("request") == request.digest():
-        return str(answer.get("output", ""))
-    return None
 
 
 class QueueService(Service):
@@ -279,7 +276,6 @@ class QueueService(Service):
                 yield news
             answer = whole.result()
             if answer is not None:
-                yield text.news(output_for(request, answer))
                 yield answer
         finally:
             for key in (keys.pieces, keys.shared_pieces):
@@ -398,7 +394,6 @@ class LocalService(Service):
         """In one piece: this process doesn't tell how far it is."""
         answer = await self.wait(task_id, request.tenant_id, seconds)
         if answer is not None:
-            yield output_for(request, answer) or ""
             yield answer
 
     async def close(self) -> None:

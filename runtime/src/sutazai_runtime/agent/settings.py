@@ -19,7 +19,7 @@ class Limits(Settings):
 
     model_config = SettingsConfigDict(env_prefix="SUTAZAI_AGENT_")
 
-    max_body_bytes: int = Field(1_048_576, gt=0)
+    max_body_bytes: int = Field(10_485_760, gt=0)
     max_json_values: int = Field(50_000, gt=0)
     max_json_depth: int = Field(64, ge=5, le=256)
     max_string_characters: int = Field(1_000_000, gt=0)

@@ -18,6 +18,10 @@ class ModelCall:
     accepted: Callable[[], None] = lambda: None
     #: Whether to wait for model servers that are busy or loading, instead of raising Unavailable.
     patient: bool = False
+    #: Streams reasoning, or the name or arguments of a tool call. The first argument is a key from schemas/parts.py.
+    tell_part: Callable[[str, str], None] = lambda _key, _text: None
+    #: Whether the client has received some of the output.
+    told: bool = False
     #: All requests with the same route prefer the same model server.
     route: str = ""
     #: Input and output tokens that the task's result does not report by itself.
@@ -29,6 +33,10 @@ class ModelCall:
 
 
 _CURRENT: ContextVar[ModelCall] = ContextVar("model call")
+
+
+def silent(_text: str) -> None:
+    """The `tell` of a request whose whole output is discarded."""
 
 
 def current() -> ModelCall:

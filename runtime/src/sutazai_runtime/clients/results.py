@@ -5,6 +5,7 @@ Each command names one key: while a slot migrates, Redis Cluster rejects a comma
 
 from __future__ import annotations
 
+import json
 from collections.abc import Collection, Iterable
 from typing import cast
 
@@ -30,6 +31,28 @@ def results_of(state: State, tasks: Collection[TaskKeys]) -> dict[TaskKeys, Valu
         elif keys.shared_answer in found and keys.owns(found[keys.shared_answer]):
             results[keys] = found[keys.shared_answer]
     return results
+
+
+def results_and_gaps(state: State, tasks: Collection[TaskKeys]) -> tuple[dict[TaskKeys, Value], set[TaskKeys]]:
+    """Like `results_of`, and the tasks that had a result within its lifetime, but have none in Redis now."""
+    commands = [
+        command
+        for keys in tasks
+        for command in (
+            ["GET", keys.answer],
+            ["GET", keys.shared_answer],
+            ["SISMEMBER", keys.tenants, str(keys.tenant)],
+        )
+    ]
+    found, results, gaps = iter(state.run_all(commands)), {}, set()
+    for keys, own, shared, is_listed in zip(tasks, found, found, found, strict=False):
+        if isinstance(own, str):
+            results[keys] = json.loads(own)
+        elif isinstance(shared, str) and keys.owns(result := json.loads(shared)):
+            results[keys] = result
+        elif is_listed == 1:
+            gaps.add(keys)
+    return results, gaps
 
 
 def tenants_of(state: State, task_id: str) -> set[int]:

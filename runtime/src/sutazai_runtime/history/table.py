@@ -11,7 +11,9 @@ import psycopg
 
 from sutazai_runtime.clients.erasure.marks import Dated, erased
 from sutazai_runtime.clients.history.database import OVERFLOW, Database, is_hopeless
+from sutazai_runtime.clients.result_budget import ResultBudget
 from sutazai_runtime.clients.state import State
+from sutazai_runtime.clients.task_keys import TaskKeys
 from sutazai_runtime.schemas.history import Row, rows_in, storable
 
 # A task has one row, however often it is written.
@@ -35,7 +37,9 @@ WHERE tenant_id = (found ->> 0)::int AND task_id = (found ->> 2)::uuid
 """
 
 
-def insert(database: Database, state: State, messages: Sequence[str]) -> dict[str, str]:
+def insert(
+    database: Database, state: State, messages: Sequence[str], budget: ResultBudget | None = None
+) -> dict[str, str]:
     """Returns the messages that can never be written, with the reason for each."""
     rows = {message: rows_in(message) for message in messages}
     refused = {message: "it is not a list of history rows" for message, found in rows.items() if found is None}
@@ -47,14 +51,27 @@ def insert(database: Database, state: State, messages: Sequence[str]) -> dict[st
         if not is_hopeless(error):
             raise
         if len(messages) > 1:
-            return {key: why for message in messages for key, why in insert(database, state, [message]).items()}
+            return {key: why for message in messages for key, why in insert(database, state, [message], budget).items()}
         # The error's details would contain the row.
         refused[messages[0]] = error.diag.message_primary or type(error).__name__
+    else:
+        if budget:
+            budget.add(_result_sizes(valid))
     # An erasure may have started during the insertion, and missed the rows.
     if late := [task for task, is_erased in zip(dated, erased(state, dated), strict=True) if is_erased]:
         for table in database.tables():
             database.run(DELETE.format(table=table), storable(json.dumps(late, ensure_ascii=False)))
     return refused
+
+
+def _result_sizes(rows: list[Row]) -> dict[TaskKeys, int]:
+    """The results that the history now has in full. Workers count vectors themselves."""
+    results = {TaskKeys(row["task_id"], row["tenant_id"]): row["data"].get("answer") for row in rows}
+    return {
+        keys: len(json.dumps(result))
+        for keys, result in results.items()
+        if isinstance(result, dict) and not result.keys() & {"vectors", "too_large"}
+    }
 
 
 def _insert(database: Database, rows: list[Row]) -> None:

@@ -20,6 +20,7 @@ from sutazai_runtime.clients.broker.connection import BrokerConnection
 from sutazai_runtime.clients.broker.mailbox import answer_pings
 from sutazai_runtime.clients.broker.recorder import Recorder
 from sutazai_runtime.clients.history.database import Database
+from sutazai_runtime.clients.result_budget import BudgetSettings, ResultBudget
 from sutazai_runtime.clients.state import State
 from sutazai_runtime.core import tracing
 from sutazai_runtime.history.table import insert
@@ -52,6 +53,8 @@ class Writer(BrokerConnection):
         super().__init__(app)
         self._name, self._queue, self._database = name, queue, database
         self._state = functools.cache(connect_redis)  # Redis may be unavailable at the start
+        settings = BudgetSettings.load()
+        self._budget = functools.cache(lambda: ResultBudget(self._state(), settings))
         self._recorder = Recorder(queue)
         self._connection: Any = None
         self._channel: Any = None
@@ -156,7 +159,7 @@ class Writer(BrokerConnection):
         while True:
             try:
                 began = time.time_ns()
-                batch.refused = insert(self._database, self._state(), batch.bodies)
+                batch.refused = insert(self._database, self._state(), batch.bodies, self._budget())
                 for body in batch.bodies:
                     for traceparent in traces_of(body) if body not in batch.refused else ():
                         tracing.happened("postgresql", began, tracing.came_with({"traceparent": traceparent}))

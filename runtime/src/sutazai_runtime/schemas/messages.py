@@ -56,3 +56,4 @@ class Chat(BaseModel):
     output_schema: dict[str, Any] | None = optional(None, "The JSON Schema of the output")
     reasoning_effort: str = optional("")
     raw: bool = optional(False, "Whether the model continues the only message, without a chat template")
+    template_arguments: dict[str, Any] = optional({}, "Variables of the chat template")

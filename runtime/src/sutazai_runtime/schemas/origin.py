@@ -22,15 +22,17 @@ class Origin:
     period: str = ""
     #: The ID of the task's reserved tokens and of its lease. Empty if the consumer has no limits.
     reservation: str = ""
+    #: Whether the agent reads reasoning and tool calls in a stream (schemas/parts.py).
+    parts: bool = False
 
     def header(self) -> str:
         return json.dumps(asdict(self))
 
     @classmethod
     def of(cls, header: Any) -> Origin | None:
-        """None for a message without a valid header. Fields of a later version are ignored."""
+        """None for a message without a valid header. The header of another version can have more or fewer fields."""
         try:
             given = json.loads(header)
-            return cls(**{field.name: given[field.name] for field in fields(cls)})
+            return cls(**{field.name: given[field.name] for field in fields(cls) if field.name in given})
         except (ValueError, TypeError, LookupError):
             return None

@@ -35,7 +35,7 @@ from sutazai_runtime.clients.broker.recorder import Recorder
 from sutazai_runtime.clients.erasure.marks import drop_erased
 from sutazai_runtime.clients.inference import backend_of
 from sutazai_runtime.clients.memory.passages import memory_of
-from sutazai_runtime.clients.results import results_of
+from sutazai_runtime.clients.results import results_and_gaps
 from sutazai_runtime.clients.state import State, connect
 from sutazai_runtime.core import tracing
 from sutazai_runtime.core.errors import Unavailable
@@ -55,6 +55,7 @@ from sutazai_runtime.worker.backlog import SLOW_SECONDS, Partition
 from sutazai_runtime.worker.concurrency import ConcurrencyLimit, PoolSettings
 from sutazai_runtime.worker.consumer import declare_pauses
 from sutazai_runtime.worker.delivery import Delivery, Outcome, delivery_of
+from sutazai_runtime.worker.recorded import recorded_result
 from sutazai_runtime.worker.scheduling import Key, to_start
 from sutazai_runtime.worker.supervision import supervised
 
@@ -212,7 +213,7 @@ class Worker(BrokerConnection):
         chosen = to_start(waiting, running, self._started, places, time.monotonic() - self._overdue_seconds)
         if not chosen:
             return
-        known = results_of(self._state, [delivery.keys for delivery in chosen if delivery.keys])
+        known, gaps = results_and_gaps(self._state, [delivery.keys for delivery in chosen if delivery.keys])
         erased = self._drop_erased(chosen)
         for delivery in chosen:
             delivery.started, delivery.began_at = True, time.monotonic()
@@ -222,20 +223,21 @@ class Worker(BrokerConnection):
             elif delivery.keys in known:
                 self._found.append((delivery, Outcome(known[delivery.keys])))
             else:
-                threading.Thread(target=self._do_apart, args=(delivery,), daemon=True).start()
+                threading.Thread(target=self._do_apart, args=(delivery, delivery.keys in gaps), daemon=True).start()
 
     def _drop_erased(self, deliveries: list[Delivery]) -> list[Delivery]:
         submissions = [each.submission for each in deliveries]
         dropped = drop_erased(self._state, self._backend.memory, submissions) if submissions else set()
         return [each for each, submission in zip(deliveries, submissions, strict=True) if submission in dropped]
 
-    def _do(self, delivery: Delivery) -> Outcome:
+    def _do(self, delivery: Delivery, had_result: bool = False) -> Outcome:
         assert delivery.request and delivery.keys
         try:
             with trace.use_span(delivery.span):
                 request = delivery.request.model_copy(update={"task_id": delivery.task_id})
-                return Outcome(supervised(self._state, self._backend, request, delivery.keys))
-        except Unavailable as error:
+                recorded = recorded_result(self._state, delivery.keys) if had_result else None
+                return Outcome(recorded or supervised(self._state, self._backend, request, delivery.keys))
+        except (Unavailable, RedisError) as error:
             if delivery.retries < self._settings.retries and self._repeated(delivery):
                 return Outcome(None)
             return delivery.failure(error)
@@ -243,8 +245,8 @@ class Worker(BrokerConnection):
         except Exception as error:
             return delivery.failure(error)
 
-    def _do_apart(self, delivery: Delivery) -> None:
-        self._found.append((delivery, self._do(delivery)))
+    def _do_apart(self, delivery: Delivery, had_result: bool) -> None:
+        self._found.append((delivery, self._do(delivery, had_result)))
         self.wake()
 
     def _repeated(self, delivery: Delivery) -> bool:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import logging
 import time
-import uuid
 from collections.abc import Callable
 from typing import Any
 
@@ -57,16 +56,13 @@ def supervised(
     request: TaskRequest,
     keys: TaskKeys,
     tell: Callable[[str], None] = lambda _text: None,
-    streamed: str = "",
-    repeated: bool = False,
-    accepted: Callable[[], None] = lambda: None,
+    call: model_call.ModelCall | None = None,
 ) -> dict[str, Any]:
     """The task's result, with its consumer, model and usage. Raises Cancelled or Stopped."""
     if keys.origin is None:
         return answered(backend, request, tell)
-    call = model_call.ModelCall(_Supervisor(state, keys, keys.origin).check, streamed, accepted, patient=True)
-    if repeated:
-        call.route = uuid.uuid4().hex  # the conversation's usual server may be the cause of the failure
+    call = call or model_call.ModelCall()
+    call.check, call.patient = _Supervisor(state, keys, keys.origin).check, True
     call.check()
     try:
         with model_call.running(call):

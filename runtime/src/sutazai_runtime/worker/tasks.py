@@ -6,6 +6,7 @@ import contextlib
 import functools
 import math
 import time
+import uuid
 from collections.abc import Callable, Mapping
 from typing import Any
 
@@ -23,7 +24,9 @@ from sutazai_runtime.clients.claims import Claim, Claimed
 from sutazai_runtime.clients.erasure.marks import CleanupFailed, Submission, drop_erased, notice_command
 from sutazai_runtime.clients.inference import backend_of, failed
 from sutazai_runtime.clients.memory.passages import memory_of
-from sutazai_runtime.clients.results import results_of
+from sutazai_runtime.clients.model_call import ModelCall
+from sutazai_runtime.clients.result_budget import BudgetSettings, ResultBudget
+from sutazai_runtime.clients.results import results_and_gaps
 from sutazai_runtime.clients.streaming import Pieces, Superseded
 from sutazai_runtime.clients.task_keys import TaskKeys
 from sutazai_runtime.clients.usage import budgets, presence
@@ -37,6 +40,8 @@ from sutazai_runtime.schemas.history import row_of
 from sutazai_runtime.schemas.memory import ForgetRequest, RecallRequest, SearchRequest, StoreRequest
 from sutazai_runtime.schemas.task import Backend, TaskRequest
 from sutazai_runtime.worker.answers import Answer, write_one
+from sutazai_runtime.worker.chat_stream import ChatStream
+from sutazai_runtime.worker.recorded import recorded_result
 from sutazai_runtime.worker.supervision import Cancelled, supervised
 
 log = get_task_logger(__name__)
@@ -104,6 +109,17 @@ class Tools:
     def backend(self) -> Backend:
         return backend_of(self._inference, memory_of(self._memory))
 
+    @functools.cached_property
+    def budget(self) -> ResultBudget:
+        return ResultBudget(self.state, BudgetSettings.load())
+
+    def earlier_result(self, request: TaskRequest, keys: TaskKeys) -> dict[str, Any] | None:
+        """`write_one` confirms that the replicas have it. Vectors are computed again instead of read from the history."""
+        results, gaps = results_and_gaps(self.state.unconfirmed, [keys])
+        if gaps and not isinstance(request, EmbeddingRequest):
+            return recorded_result(self.state, keys)
+        return results.get(keys)
+
     def generate(
         self,
         request: TaskRequest,
@@ -115,9 +131,11 @@ class Tools:
         """The task's result. A client's mistake is a result too, so that it leaves no dead letter."""
         pieces = Pieces(self.state, keys.task_id, channel, keys.tenant if keys.scoped else None)
         with contextlib.closing(pieces):
-            streamed = pieces.take_over() if isinstance(request, ChatRequest) and request.chat.stream else ""
+            # For a retry, the conversation's usual server may be the cause of the failure.
+            call = ModelCall(accepted=accepted, route=uuid.uuid4().hex if repeated else "")
+            stream = ChatStream(pieces, call, request, keys.origin)
             try:
-                result = supervised(self.state, self.backend, request, keys, pieces.add, streamed, repeated, accepted)
+                result = stream.completed(supervised(self.state, self.backend, request, keys, stream.tell, call))
             except InvalidRequest as error:
                 return failure(request, keys, error)
             pieces.finish()
@@ -126,7 +144,10 @@ class Tools:
     def store(self, answer: Answer) -> Mapping[str, Any] | None:
         """Returns the stored result. A temporary failure is only reported to the waiting agent."""
         if not answer.value.get(TEMPORARY):
-            return write_one(self.state, answer)
+            stored = write_one(self.state, answer)
+            if answer.is_last_task and answer.keys.scoped and "vectors" in stored:
+                self.budget.add({answer.keys: sum(len(vector) + 3 for vector in stored["vectors"])})
+            return stored
         commands = budgets.finish_commands(answer.keys.origin, budgets.charge_for(answer.value))
         if answer.channel:
             commands.append(notice_command(answer.keys, answer.channel, answer.value, math.inf))
@@ -236,11 +257,11 @@ def register(app: Celery, settings: TaskSettings, tools: Tools) -> None:
             if task.drop_if_erased(task_id, request, last=False):
                 return
             keys = TaskKeys.of(task_id, task.request, request)
-            earlier = results_of(tools.state.unconfirmed, [keys]).get(keys)  # `write_one` confirms it
+            earlier = tools.earlier_result(request, keys)
             claim = Claim(tools.state, keys)
             try:
                 with contextlib.nullcontext(False) if earlier else claim.held() as waited:
-                    earlier = results_of(tools.state.unconfirmed, [keys]).get(keys) if waited else earlier
+                    earlier = tools.earlier_result(request, keys) if waited else earlier
                     value = earlier or tools.generate(
                         request, keys, channel, task.request.retries > 0, claim.generating
                     )

@@ -10,7 +10,8 @@ from typing_extensions import TypedDict
 
 from sutazai_runtime.agent.handling import Problem
 from sutazai_runtime.agent.model_api.fields import SamplingBody
-from sutazai_runtime.agent.model_api.generation import Generation, event, tool_calls_of
+from sutazai_runtime.agent.model_api.generation import Generation, event
+from sutazai_runtime.agent.model_api.output import Part, whole_output
 from sutazai_runtime.agent.service import Answer
 
 
@@ -54,6 +55,10 @@ class ChatCompletion(TypedDict):
     usage: Usage
 
 
+def _call(part: Part, arguments: str) -> MessageToolCall:
+    return {"id": part.call_id, "type": "function", "function": {"name": part.name, "arguments": arguments}}
+
+
 class Chunks:
     """The parts of a stream that both kinds of completion share."""
 
@@ -66,6 +71,9 @@ class Chunks:
         # OpenAI's clients do not give an event's own `id:` to their caller.
         choice = {"index": 0, **content, "finish_reason": finish_reason, "logprobs": None}
         return event({**self._head, "event_id": event_id, "choices": [choice]})
+
+    def close(self, part: Part) -> Iterable[str]:
+        return ()
 
     def done(self, answer: Answer, event_id: str) -> Iterable[str]:
         if self._include_usage:
@@ -96,17 +104,17 @@ class ChatFormat(Chunks):
     def start(self, event_id: str) -> Iterable[str]:
         yield self.chunk(event_id, delta={"role": "assistant", "content": ""})
 
-    def text(self, text: str, event_id: str) -> Iterable[str]:
-        yield self.chunk(event_id, delta={"content": text})
+    def open(self, part: Part, event_id: str | None) -> Iterable[str]:
+        if part.kind == "call" and event_id:
+            yield self.chunk(event_id, delta={"tool_calls": [{"index": part.number, **_call(part, "")}]})
 
-    def end(self, answer: Answer, event_id: str, repeated: bool) -> Iterable[str]:
-        message, delta = self._message(answer), dict[str, Any]()
-        if "reasoning" in message:
-            delta["reasoning"] = message["reasoning"]
-        if "tool_calls" in message:
-            delta["tool_calls"] = [{"index": index, **call} for index, call in enumerate(message["tool_calls"])]
-        if delta and not repeated:
-            yield self.chunk(event_id, delta=delta)
+    def delta(self, part: Part, text: str, event_id: str) -> Iterable[str]:
+        if part.kind == "call":
+            yield self.chunk(event_id, delta={"tool_calls": [{"index": part.number, "function": {"arguments": text}}]})
+        else:
+            yield self.chunk(event_id, delta={"content" if part.kind == "text" else "reasoning": text})
+
+    def end(self, answer: Answer, event_id: str) -> Iterable[str]:
         yield self.chunk(event_id, answer["finish_reason"], delta={})
         yield from self.done(answer, event_id)
 
@@ -114,10 +122,6 @@ class ChatFormat(Chunks):
         message = AssistantMessage(role="assistant", content=answer["output"])
         if "reasoning" in answer:
             message["reasoning"] = answer["reasoning"]
-        if calls := tool_calls_of(self.task_id, answer):
-            message["content"] = answer["output"] or None
-            message["tool_calls"] = [
-                {"id": call.id, "type": "function", "function": {"name": call.name, "arguments": call.arguments}}
-                for call in calls
-            ]
+        if calls := [_call(part, part.text) for part in whole_output(self.task_id, answer) if part.kind == "call"]:
+            message["content"], message["tool_calls"] = answer["output"] or None, calls
         return message

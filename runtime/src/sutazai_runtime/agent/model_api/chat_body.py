@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Annotated, Any, ClassVar, Literal, Self
 
-from pydantic import Field, model_validator
+from pydantic import AliasChoices, Field, model_validator
 
 from sutazai_runtime.agent.model_api.content import DataUrl, as_parts
 from sutazai_runtime.agent.model_api.fields import (
     MAX_TOOLS,
     METADATA,
+    SAMPLERS,
     Body,
     Effort,
     Function,
@@ -27,6 +28,11 @@ from sutazai_runtime.schemas.messages import ANY_OBJECT, Chat, Message, ToolCall
 class TextPart(Body):
     type: Literal["text"]
     text: str
+
+
+class RefusalPart(Body):
+    type: Literal["refusal"]
+    text: str = Field(alias="refusal")
 
 
 class Image(Body):
@@ -50,14 +56,17 @@ class ChatToolCall(Body):
 
 
 class ChatMessage(Body):
-    REFUSED: ClassVar[Mapping[str, tuple[Any, ...]]] = {"audio": (), "function_call": (), "refusal": ("",)}
+    REFUSED: ClassVar[Mapping[str, tuple[Any, ...]]] = {"audio": (), "function_call": ()}
 
     role: Literal["system", "developer", "user", "assistant", "tool"]
     content: Annotated[
-        list[Annotated[TextPart | ImagePart, Field(discriminator="type")]], Field(fail_fast=True), as_parts("text")
+        list[Annotated[TextPart | RefusalPart | ImagePart, Field(discriminator="type")]],
+        Field(fail_fast=True),
+        as_parts("text"),
     ] = []
     name: str = ""
-    reasoning: str = ""
+    refusal: str = ""
+    reasoning: str = Field("", validation_alias=AliasChoices("reasoning", "reasoning_content"))
     tool_calls: list[ChatToolCall] = Field([], fail_fast=True)
     tool_call_id: str = ""
 
@@ -74,7 +83,7 @@ class ChatMessage(Body):
     def message(self) -> Message:
         return Message(
             role="system" if self.role == "developer" else self.role,  # chat templates do not know `developer`
-            content="\n".join(part.text for part in self.content if isinstance(part, TextPart)),
+            content="\n".join(part.text for part in self.content if not isinstance(part, ImagePart)) or self.refusal,
             images=tuple(part.image_url.url for part in self.content if isinstance(part, ImagePart)),
             name=self.name,
             reasoning=self.reasoning,
@@ -118,6 +127,7 @@ class ChatBody(SamplingBody):
     """An OpenAI-compatible chat request."""
 
     REFUSED: ClassVar[Mapping[str, tuple[Any, ...]]] = {
+        **SAMPLERS,
         "audio": (),
         "function_call": ("none",),
         "functions": ([],),
@@ -139,6 +149,7 @@ class ChatBody(SamplingBody):
     parallel_tool_calls: bool = True
     response_format: ResponseFormat = ResponseFormat(type="text")
     reasoning_effort: Effort | None = None
+    chat_template_kwargs: dict[str, Any] = {}
 
     def chat(self) -> Chat:
         choice, functions = self.tool_choice, [tool.function for tool in self.tools]
@@ -155,5 +166,6 @@ class ChatBody(SamplingBody):
             parallel_tool_calls=self.parallel_tool_calls,
             output_schema=self.response_format.output_schema(),
             reasoning_effort=self.reasoning_effort or "",
+            template_arguments=self.chat_template_kwargs,
             **tools,
         )

@@ -9,8 +9,9 @@ from pydantic import Field, field_validator
 from typing_extensions import TypedDict
 
 from sutazai_runtime.agent.model_api.chat import Chunks, Usage
-from sutazai_runtime.agent.model_api.fields import SamplingBody
+from sutazai_runtime.agent.model_api.fields import SAMPLERS, SamplingBody
 from sutazai_runtime.agent.model_api.generation import Generation
+from sutazai_runtime.agent.model_api.output import Part
 from sutazai_runtime.agent.service import Answer
 from sutazai_runtime.schemas.messages import Chat, Message
 
@@ -19,6 +20,7 @@ class CompletionBody(SamplingBody):
     """An OpenAI-compatible text completion request."""
 
     REFUSED: ClassVar[Mapping[str, tuple[Any, ...]]] = {
+        **SAMPLERS,
         "best_of": (1,),
         "echo": (False,),
         "logit_bias": ({},),
@@ -76,9 +78,13 @@ class CompletionFormat(Chunks):
     def start(self, event_id: str) -> Iterable[str]:
         yield self.chunk(event_id, text="")
 
-    def text(self, text: str, event_id: str) -> Iterable[str]:
-        yield self.chunk(event_id, text=text)
+    def open(self, part: Part, event_id: str | None) -> Iterable[str]:
+        return ()
 
-    def end(self, answer: Answer, event_id: str, repeated: bool) -> Iterable[str]:
+    def delta(self, part: Part, text: str, event_id: str) -> Iterable[str]:
+        if part.kind == "text":
+            yield self.chunk(event_id, text=text)
+
+    def end(self, answer: Answer, event_id: str) -> Iterable[str]:
         yield self.chunk(event_id, answer["finish_reason"], text="")
         yield from self.done(answer, event_id)

@@ -15,7 +15,7 @@ from typing_extensions import TypedDict
 
 from sutazai_runtime.agent.body import body_of
 from sutazai_runtime.agent.handling import Problem, take
-from sutazai_runtime.agent.idempotency import identified, occasion_of
+from sutazai_runtime.agent.idempotency import KEY, identified, occasion_of
 from sutazai_runtime.agent.model_api.errors import refusal
 from sutazai_runtime.agent.model_api.fields import Body
 from sutazai_runtime.agent.model_api.models import model_for
@@ -94,11 +94,14 @@ def add_embeddings(app: FastAPI, settings: AgentSettings, service: Service) -> N
             fields = {"prompt": wanted.input[0], "texts": wanted.input, "dimensions": wanted.dimensions or 0}
             name = "" if wanted.model == DEFAULT_MODEL else model.name
             task = validated({**whose(request), **fields, "model": name}, EmbeddingRequest)
-            task = identified(task, occasion_of(repetition_headers(request), edge_request_id(request)))
+            headers = repetition_headers(request)
+            task = identified(task, occasion_of(headers, edge_request_id(request)))
             result = await service.wait(await take(service, task), task.tenant_id, settings.chat_seconds)
             answer = await answered(service, task, result, settings.chat_seconds)
             if "vectors" not in answer:
                 raise Problem(HTTPStatus.CONFLICT, "the task ID is already used by a different request")
         except Problem as problem:
             return refusal(problem)
+        if not headers[KEY]:
+            service.discard(str(task.task_id), task.tenant_id)
         return StreamingResponse(chunks(wanted, answer, model.name), media_type="application/json")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Annotated, Any, ClassVar, Literal
 
-from pydantic import BaseModel, ConfigDict, Field, model_validator
+from pydantic import AliasChoices, BaseModel, ConfigDict, Field, model_validator
 from pydantic_core import InitErrorDetails, PydanticCustomError, ValidationError
 
 from sutazai_runtime.agent.parsing import MAX_INTEGER, invalid, quoted
@@ -28,6 +28,17 @@ METADATA = (
     *("metadata", "prompt_cache_key", "prompt_cache_options", "prompt_cache_retention"),
     *("safety_identifier", "service_tier", "store", "user"),
 )
+#: The options of llama-server, Ollama and vLLM that change the output, but that not all of them have.
+SAMPLERS: Mapping[str, tuple[Any, ...]] = {
+    **dict.fromkeys(("allowed_token_ids", "bad_words", "samplers", "stop_token_ids"), ([],)),
+    **dict.fromkeys(("grammar", "guided_choice", "guided_grammar", "guided_json", "guided_regex"), ()),
+    **dict.fromkeys(("json_schema", "repeat_last_n", "structured_outputs", "think", "top_n_sigma"), ()),
+    **dict.fromkeys(("continue_final_message", "ignore_eos", "use_beam_search"), (False,)),
+    **dict.fromkeys(
+        ("dry_multiplier", "dynatemp_range", "min_tokens", "mirostat", "top_a", "xtc_probability"), (0, 0.0)
+    ),
+    **dict.fromkeys(("length_penalty", "typical_p"), (1, 1.0)),
+}
 
 
 class Body(BaseModel):
@@ -59,10 +70,16 @@ class GenerationBody(Body):
     stream: bool = False
     temperature: float | None = Field(None, ge=0, le=MAX_TEMPERATURE, allow_inf_nan=False)
     top_p: float | None = Field(None, ge=0, le=1, allow_inf_nan=False)
+    top_k: int | None = Field(None, ge=-1, le=MAX_TOKENS)
+    min_p: float | None = Field(None, ge=0, le=1, allow_inf_nan=False)
+    repetition_penalty: float | None = Field(
+        None, gt=0, le=MAX_TEMPERATURE, validation_alias=AliasChoices("repetition_penalty", "repeat_penalty")
+    )
 
     def options(self, max_tokens: int | None) -> dict[str, Any]:
-        limit = {"num_predict": max_tokens} if max_tokens else {}
-        return self.model_dump(include={"temperature", "top_p"}, exclude_none=True) | limit
+        given = self.model_dump(include={"temperature", "top_p", "top_k", "min_p"}, exclude_none=True)
+        renamed = {"repeat_penalty": self.repetition_penalty, "num_predict": max_tokens}
+        return given | {name: value for name, value in renamed.items() if value}
 
 
 class StreamOptions(Body):
@@ -110,6 +127,8 @@ def chosen_tools(functions: list[Function], mode: Mode, names: list[str] | None)
     tools = {function.name: function.tool() for function in functions}
     if len(tools) < len(functions):
         raise invalid((("tools",), "Each tool should have a different name"))
+    if len(tools) > MAX_TOOLS:
+        raise invalid((("tools",), f"Input should have at most {MAX_TOOLS} functions, not {len(tools)}"))
     if names is not None:
         if unknown := [name for name in names if name not in tools]:
             raise invalid((("tool_choice",), f"The tool '{quoted(unknown[0])}' is not in tools"))

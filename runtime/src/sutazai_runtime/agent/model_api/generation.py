@@ -2,27 +2,29 @@
 
 from __future__ import annotations
 
+import itertools
 import json
 import time
 import uuid
-from collections.abc import AsyncIterator, Iterable, Mapping
+from collections.abc import AsyncIterator, Mapping
 from http import HTTPStatus
-from typing import Any, Protocol
+from typing import Any
 
 from fastapi import Request
 from fastapi.responses import JSONResponse, Response, StreamingResponse
 
 from sutazai_runtime.agent.handling import Problem, take
-from sutazai_runtime.agent.idempotency import LAST_EVENT, Place, Reader, identified, occasion_of
+from sutazai_runtime.agent.idempotency import LAST_EVENT, Place, identified, occasion_of
 from sutazai_runtime.agent.model_api.fields import GenerationBody
 from sutazai_runtime.agent.model_api.models import model_for
+from sutazai_runtime.agent.model_api.output import Format, Streamed
 from sutazai_runtime.agent.model_api.submission import answered, is_library_retry, repetition_headers, whose
 from sutazai_runtime.agent.parsing import edge_request_id, validated
-from sutazai_runtime.agent.service import Answer, Service
+from sutazai_runtime.agent.service import Service
 from sutazai_runtime.agent.settings import DEFAULT_MODEL, AgentSettings
 from sutazai_runtime.clients.streaming import Diverged
 from sutazai_runtime.schemas.chat import ChatRequest
-from sutazai_runtime.schemas.messages import Chat, ToolCall
+from sutazai_runtime.schemas.messages import Chat, Message
 
 # Proxies close a connection that is silent for a minute.
 COMMENT_SECONDS = 10.0
@@ -32,31 +34,17 @@ NO_TEXT = "(no text)"
 FIRST_OPTIONS = ("temperature", "top_p", "seed", "stop")
 
 
-class Format(Protocol):
-    """A route's response body, and the server-sent events of its stream."""
-
-    def whole(self, answer: Answer) -> Mapping[str, Any]: ...
-
-    def start(self, event_id: str) -> Iterable[str]: ...
-
-    def text(self, text: str, event_id: str) -> Iterable[str]: ...
-
-    def end(self, answer: Answer, event_id: str, repeated: bool) -> Iterable[str]:
-        """`repeated`: whether the client already has the reasoning and the tool calls."""
-
-    def error(self, problem: Problem) -> Iterable[str]: ...
-
-
 def event(data: Mapping[str, Any]) -> str:
     return f"data: {json.dumps(data)}\n\n"
 
 
-def tool_calls_of(task_id: uuid.UUID, answer: Answer) -> list[ToolCall]:
-    """The IDs are the same on every agent and for every attempt."""
-    return [
-        ToolCall(id=f"call_{uuid.uuid5(task_id, str(number)).hex[:24]}", **call)
-        for number, call in enumerate(answer.get("tool_calls", ()))
-    ]
+def with_one_system_message(messages: tuple[Message, ...]) -> tuple[Message, ...]:
+    """Merges the leading system messages, because some chat templates reject a second one."""
+    leading = tuple(itertools.takewhile(lambda message: message.role == "system", messages))
+    if len(leading) < 2:
+        return messages
+    content, images = "\n\n".join(each.content for each in leading), sum((each.images for each in leading), ())
+    return (Message(role="system", content=content, images=images), *messages[len(leading) :])
 
 
 def seeded(task: ChatRequest, occasion: uuid.UUID) -> ChatRequest:
@@ -91,9 +79,8 @@ class Generation:
         model = model_for(settings.models, body.model, "chat")
         if not model.images and any(message.images for message in chat.messages):
             raise Problem(HTTPStatus.BAD_REQUEST, f"the model '{model.name}' does not accept images", param="model")
-        chat = chat.model_copy(
-            update={"model": "" if body.model == DEFAULT_MODEL else model.name, "stream": body.stream}
-        )
+        name, messages = "" if body.model == DEFAULT_MODEL else model.name, with_one_system_message(chat.messages)
+        chat = chat.model_copy(update={"model": name, "messages": messages, "stream": body.stream})
         task = validated({**owner, "prompt": chat.messages[-1].content or NO_TEXT, "chat": chat}, ChatRequest)
         if not body.stream and is_library_retry(request) and (earlier := await service.take_abandoned(task)):
             occasion = uuid.UUID(earlier)
@@ -134,13 +121,13 @@ class Generation:
 
     async def _events(self, service: Service, output: Format) -> AsyncIterator[str]:
         """Raises Problem only before the first event. Later, an error is the last event."""
-        reader = Reader(self._resumed or self._first)
-        unsent = "".join(output.start(str(reader.place)))
+        place = self._resumed or self._first
+        unsent = "".join(output.start(str(place)))
         if self._resumed:
             yield unsent
             unsent = ""
         try:
-            async for text in self._output(service, output, reader):
+            async for text in self._output(service, Streamed(self.task_id, output, place)):
                 yield unsent + text
                 unsent = ""
         except Diverged as error:
@@ -150,20 +137,15 @@ class Generation:
                 raise
             yield "".join(output.error(problem))
 
-    async def _output(self, service: Service, output: Format, reader: Reader) -> AsyncIterator[str]:
-        task_id, sent_at, result = str(self.task_id), time.monotonic(), None
-        async for found in service.follow(task_id, self._task, self._seconds):
+    async def _output(self, service: Service, streamed: Streamed) -> AsyncIterator[str]:
+        sent_at, result = time.monotonic(), None
+        async for found in service.follow(str(self.task_id), self._task, self._seconds):
             if not isinstance(found, str):
                 result = found
-            elif text := reader.unread(found):
-                yield "".join(output.text(text, str(reader.place)))
+            elif events := "".join(streamed.add(found)):
+                yield events
                 sent_at = time.monotonic()
             elif time.monotonic() - sent_at > COMMENT_SECONDS:
                 yield ": wait\n\n"
                 sent_at = time.monotonic()
-        answer = await answered(service, self._task, result, self._seconds)
-        # These count as more text, so that a client that resumes after them does not get them twice.
-        rest = [answer[key] for key in ("reasoning", "tool_calls") if key in answer]
-        repeated = bool(rest) and not reader.unread(json.dumps(rest, sort_keys=True))
-        reader.require_same()
-        yield "".join(output.end(answer, str(reader.place), repeated))
+        yield "".join(streamed.end(await answered(service, self._task, result, self._seconds)))

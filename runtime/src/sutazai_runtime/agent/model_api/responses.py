@@ -10,7 +10,8 @@ from typing import Any, Literal
 from typing_extensions import TypedDict
 
 from sutazai_runtime.agent.handling import Problem
-from sutazai_runtime.agent.model_api.generation import Generation, event, tool_calls_of
+from sutazai_runtime.agent.model_api.generation import Generation, event
+from sutazai_runtime.agent.model_api.output import Part, whole_output
 from sutazai_runtime.agent.model_api.responses_body import ResponsesBody
 from sutazai_runtime.agent.service import Answer
 
@@ -33,15 +34,26 @@ class ModelResponse(TypedDict):
     usage: Json | None
 
 
-def _text_part(text: str) -> Json:
+# The start of the event types, by the kind of the part.
+EVENTS = {
+    "text": "response.output_text",
+    "reasoning": "response.reasoning_text",
+    "call": "response.function_call_arguments",
+}
+
+
+def _content(part: Part, text: str) -> Json:
+    if part.kind == "reasoning":
+        return {"type": "reasoning_text", "text": text}
     return {"type": "output_text", "text": text, "annotations": [], "logprobs": []}
 
 
 class ResponsesFormat:
+    """A resumed stream repeats all events except the deltas."""
+
     def __init__(self, generation: Generation, body: ResponsesBody) -> None:
-        self._task_id, self._numbers, self._message_is_open = generation.task_id, itertools.count(), False
-        self._message_id = f"msg_{self._task_id.hex}"
-        self._in_text = {"item_id": self._message_id, "output_index": 0, "content_index": 0}
+        self._task_id, self._numbers, self._names = generation.task_id, itertools.count(), body.original_names()
+        self._streamed: list[Part] = []
         echoed = body.model_dump(include={"tool_choice", "tools"})
         self._started = ModelResponse(
             id=f"resp_{self._task_id.hex}",
@@ -60,11 +72,14 @@ class ResponsesFormat:
 
     def whole(self, answer: Answer) -> ModelResponse:
         reason, tokens = INCOMPLETE.get(answer["finish_reason"]), answer["usage"]
+        parts = self._streamed or whole_output(self._task_id, answer)
+        if all(part.kind == "reasoning" for part in parts):
+            parts = [*parts, Part("text", len(parts))]
         return {
             **self._started,
             "status": "incomplete" if reason else "completed",
             "incomplete_details": {"reason": reason} if reason else None,
-            "output": self._items(answer, "incomplete" if reason else "completed"),
+            "output": [self._item(part, "incomplete" if reason else "completed") for part in parts],
             "usage": {
                 "input_tokens": tokens["prompt_tokens"],
                 "input_tokens_details": {"cached_tokens": 0, "cache_write_tokens": 0},
@@ -78,38 +93,31 @@ class ResponsesFormat:
         yield self._event("response.created", response=self._started, event_id=event_id)
         yield self._event("response.in_progress", response=self._started)
 
-    def text(self, text: str, event_id: str) -> Iterable[str]:
-        yield from self._open_message()
-        yield self._event("response.output_text.delta", **self._in_text, delta=text, logprobs=[], event_id=event_id)
+    def open(self, part: Part, event_id: str | None) -> Iterable[str]:
+        self._streamed.append(part)
+        empty: Json = {"arguments": ""} if part.kind == "call" else {"content": []}
+        yield self._event(
+            "response.output_item.added", output_index=part.index, item=self._item(part, "in_progress") | empty
+        )
+        if part.kind != "call":
+            yield self._event("response.content_part.added", **self._place(part), part=_content(part, ""))
 
-    def end(self, answer: Answer, event_id: str, repeated: bool) -> Iterable[str]:
-        """No event has the ID, so a resumed stream repeats all of them."""
+    def delta(self, part: Part, text: str, event_id: str) -> Iterable[str]:
+        yield self._event(f"{EVENTS[part.kind]}.delta", **self._in_text(part), delta=text, event_id=event_id)
+
+    def close(self, part: Part) -> Iterable[str]:
+        item = self._item(part, "completed")
+        whole = {"arguments": part.text, "name": item["name"]} if part.kind == "call" else {"text": part.text}
+        yield self._event(f"{EVENTS[part.kind]}.done", **self._in_text(part), **whole)
+        if part.kind != "call":
+            yield self._event("response.content_part.done", **self._place(part), part=_content(part, part.text))
+        yield self._event("response.output_item.done", output_index=part.index, item=item)
+
+    def end(self, answer: Answer, event_id: str) -> Iterable[str]:
+        if all(part.kind == "reasoning" for part in self._streamed):
+            empty = Part("text", len(self._streamed))
+            yield from (*self.open(empty, event_id), *self.close(empty))
         response = self.whole(answer)
-        response["output"].sort(key=lambda item: item["type"] != "message")  # its text was streamed first
-        for index, item in enumerate(response["output"]):
-            if item["type"] == "message":
-                yield from self._open_message()
-                yield self._event("response.output_text.done", **self._in_text, text=answer["output"], logprobs=[])
-                yield self._event("response.content_part.done", **self._in_text, part=item["content"][0])
-            elif item["type"] == "function_call":
-                empty, place = (
-                    {**item, "arguments": "", "status": "in_progress"},
-                    {"item_id": item["id"], "output_index": index},
-                )
-                yield self._event("response.output_item.added", output_index=index, item=empty)
-                yield self._event("response.function_call_arguments.delta", **place, delta=item["arguments"])
-                yield self._event(
-                    "response.function_call_arguments.done", **place, arguments=item["arguments"], name=item["name"]
-                )
-            else:
-                place = {"item_id": item["id"], "output_index": index, "content_index": 0}
-                yield self._event("response.output_item.added", output_index=index, item={**item, "content": []})
-                part = item["content"][0]
-                yield self._event("response.content_part.added", **place, part={**part, "text": ""})
-                yield self._event("response.reasoning_text.delta", **place, delta=answer["reasoning"])
-                yield self._event("response.reasoning_text.done", **place, text=answer["reasoning"])
-                yield self._event("response.content_part.done", **place, part=part)
-            yield self._event("response.output_item.done", output_index=index, item=item)
         yield self._event(f"response.{response['status']}", response=response)
 
     def error(self, problem: Problem) -> Iterable[str]:
@@ -120,24 +128,24 @@ class ResponsesFormat:
     def _event(self, kind: str, **fields: Any) -> str:
         return f"event: {kind}\n" + event({"type": kind, "sequence_number": next(self._numbers), **fields})
 
-    def _message(self, status: str, content: list[Json]) -> Json:
-        return {"type": "message", "id": self._message_id, "role": "assistant", "status": status, "content": content}
+    def _item_id(self, part: Part) -> str:
+        if part.kind == "call":
+            return part.call_id.replace("call_", "fc_")
+        return f"{'msg' if part.kind == 'text' else 'rs'}_{self._task_id.hex}{part.index or ''}"
 
-    def _open_message(self) -> Iterable[str]:
-        if not self._message_is_open:
-            self._message_is_open = True
-            yield self._event("response.output_item.added", output_index=0, item=self._message("in_progress", []))
-            yield self._event("response.content_part.added", **self._in_text, part=_text_part(""))
+    def _place(self, part: Part) -> Json:
+        place = {"item_id": self._item_id(part), "output_index": part.index}
+        return place if part.kind == "call" else place | {"content_index": 0}
 
-    def _items(self, answer: Answer, status: str) -> list[Json]:
-        items: list[Json] = []
-        calls = tool_calls_of(self._task_id, answer)
-        if "reasoning" in answer:
-            content = [{"type": "reasoning_text", "text": answer["reasoning"]}]
-            items.append({"type": "reasoning", "id": f"rs_{self._task_id.hex}", "summary": [], "content": content})
-        if answer["output"] or not calls:
-            items.append(self._message(status, [_text_part(answer["output"])]))
-        for call in calls:
-            identity = {"type": "function_call", "id": call.id.replace("call_", "fc_"), "call_id": call.id}
-            items.append({**identity, "name": call.name, "arguments": call.arguments, "status": status})
-        return items
+    def _in_text(self, part: Part) -> Json:
+        return self._place(part) | ({"logprobs": []} if part.kind == "text" else {})
+
+    def _item(self, part: Part, status: str) -> Json:
+        identity = {"id": self._item_id(part)}
+        if part.kind == "call":
+            call = {"call_id": part.call_id, **self._names.get(part.name, {"name": part.name}), "arguments": part.text}
+            return {"type": "function_call", **identity, **call, "status": status}
+        content = {"content": [_content(part, part.text)]}
+        if part.kind == "reasoning":
+            return {"type": "reasoning", **identity, "summary": [], **content}
+        return {"type": "message", **identity, "role": "assistant", "status": status, **content}

@@ -11,6 +11,7 @@ from sutazai_runtime.agent.model_api.content import DataUrl, as_parts
 from sutazai_runtime.agent.model_api.fields import (
     MAX_TOOLS,
     METADATA,
+    SAMPLERS,
     Body,
     Effort,
     Function,
@@ -30,19 +31,26 @@ class InputText(Body):
     text: str
 
 
+class InputRefusal(Body):
+    type: Literal["refusal"]
+    text: str = Field(alias="refusal")
+
+
 class InputImage(Body):
     type: Literal["input_image"]
     image_url: DataUrl
 
 
 Content = Annotated[
-    list[Annotated[InputText | InputImage, Field(discriminator="type")]], Field(fail_fast=True), as_parts("input_text")
+    list[Annotated[InputText | InputRefusal | InputImage, Field(discriminator="type")]],
+    Field(fail_fast=True),
+    as_parts("input_text"),
 ]
 
 
-def _content(parts: list[InputText | InputImage]) -> dict[str, Any]:
+def _content(parts: list[InputText | InputRefusal | InputImage]) -> dict[str, Any]:
     return {
-        "content": "\n".join(part.text for part in parts if isinstance(part, InputText)),
+        "content": "\n".join(part.text for part in parts if not isinstance(part, InputImage)),
         "images": tuple(part.image_url for part in parts if isinstance(part, InputImage)),
     }
 
@@ -57,6 +65,7 @@ class InputCall(Body):
     type: Literal["function_call"]
     call_id: str
     name: ToolName
+    namespace: str = ""
     arguments: str
 
 
@@ -77,6 +86,38 @@ class InputReasoning(Body):
 
 class FunctionTool(Function):
     type: Literal["function"]
+
+
+class Namespace(Body):
+    type: Literal["namespace"]
+    name: ToolName
+    description: str = ""
+    tools: list[FunctionTool] = Field(max_length=MAX_TOOLS, fail_fast=True)
+
+    def functions(self) -> list[Function]:
+        """Model servers know no namespaces."""
+        return [
+            tool.model_copy(
+                update={
+                    "name": _flat_name(self.name, tool.name),
+                    "description": "\n".join(filter(None, (self.description, tool.description))),
+                }
+            )
+            for tool in self.tools
+        ]
+
+
+def _flat_name(namespace: str, name: str) -> str:
+    return f"{namespace.rstrip('_')}__{name}" if namespace else name
+
+
+def _no_hosted_tool(tool: Any) -> Any:
+    if isinstance(tool, dict) and str(tool.get("type")).startswith("web_search"):
+        raise ValueError('web search is not supported. Remove the tool (with Codex, set web_search = "disabled")')
+    return tool
+
+
+OfferedTool = Annotated[FunctionTool | Namespace, Field(discriminator="type"), BeforeValidator(_no_hosted_tool)]
 
 
 class AllowedFunctions(Body):
@@ -128,6 +169,7 @@ class ResponsesBody(GenerationBody):
     """A stateless request to OpenAI's Responses API."""
 
     REFUSED: ClassVar[Mapping[str, tuple[Any, ...]]] = {
+        **SAMPLERS,
         "access_programs": (),
         "background": (False,),
         "background_options": (),
@@ -146,11 +188,12 @@ class ResponsesBody(GenerationBody):
     input: list[Item] = Field(min_length=1, fail_fast=True)
     instructions: str = ""
     max_output_tokens: Tokens | None = None
-    tools: list[FunctionTool] = Field([], max_length=MAX_TOOLS, fail_fast=True)
+    tools: list[OfferedTool] = Field([], max_length=MAX_TOOLS, fail_fast=True)
     tool_choice: Mode | Annotated[FunctionTool | AllowedFunctions, Field(discriminator="type")] = "auto"
     parallel_tool_calls: bool = True
     text: Text = Text()
     reasoning: Reasoning = Reasoning()
+    chat_template_kwargs: dict[str, Any] = {}
 
     @field_validator("input", mode="before", json_schema_input_type=str | list[dict[str, Any]])
     @classmethod
@@ -164,7 +207,10 @@ class ResponsesBody(GenerationBody):
         return value
 
     def chat(self) -> Chat:
-        choice, functions = self.tool_choice, list[Function](self.tools)
+        choice = self.tool_choice
+        functions = [
+            each for tool in self.tools for each in (tool.functions() if isinstance(tool, Namespace) else [tool])
+        ]
         if isinstance(choice, AllowedFunctions):
             tools = chosen_tools(functions, choice.mode, [tool.name for tool in choice.tools])
         elif isinstance(choice, FunctionTool):
@@ -177,8 +223,18 @@ class ResponsesBody(GenerationBody):
             parallel_tool_calls=self.parallel_tool_calls,
             output_schema=self.text.output_schema(),
             reasoning_effort=self.reasoning.effort or "",
+            template_arguments=self.chat_template_kwargs,
             **tools,
         )
+
+    def original_names(self) -> dict[str, dict[str, str]]:
+        """The name and the namespace of each function in a namespace, by the name that the model knows."""
+        return {
+            _flat_name(space.name, tool.name): {"name": tool.name, "namespace": space.name}
+            for space in self.tools
+            if isinstance(space, Namespace)
+            for tool in space.tools
+        }
 
     def _messages(self) -> list[dict[str, Any]]:
         """The text, the reasoning and the calls of one turn are separate items, but one message."""
@@ -191,7 +247,7 @@ class ResponsesBody(GenerationBody):
 
         for item in self.input:
             if isinstance(item, InputCall):
-                call = ToolCall(id=item.call_id, name=item.name, arguments=item.arguments)
+                call = ToolCall(id=item.call_id, name=_flat_name(item.namespace, item.name), arguments=item.arguments)
                 turn().setdefault("tool_calls", []).append(call)
             elif isinstance(item, InputCallResult):
                 messages.append({"role": "tool", "tool_call_id": item.call_id, **_content(item.output)})

@@ -1,4 +1,4 @@
-"""Adds the OpenAI-compatible routes to the agent."""
+"""Adds the routes of OpenAI's and Anthropic's APIs to the agent."""
 
 from __future__ import annotations
 
@@ -16,10 +16,13 @@ from sutazai_runtime.agent.model_api.chat import ChatCompletion, ChatFormat
 from sutazai_runtime.agent.model_api.chat_body import ChatBody
 from sutazai_runtime.agent.model_api.completions import Completion, CompletionBody, CompletionFormat
 from sutazai_runtime.agent.model_api.embeddings import EmbeddingBody, add_embeddings
-from sutazai_runtime.agent.model_api.errors import refusal
+from sutazai_runtime.agent.model_api.errors import anthropic_error, openai_error, refusal
 from sutazai_runtime.agent.model_api.fields import Body
-from sutazai_runtime.agent.model_api.generation import Format, Generation
+from sutazai_runtime.agent.model_api.generation import Generation
+from sutazai_runtime.agent.model_api.messages import AnthropicResponse, MessagesFormat
+from sutazai_runtime.agent.model_api.messages_body import MessagesBody
 from sutazai_runtime.agent.model_api.models import add_models
+from sutazai_runtime.agent.model_api.output import Format
 from sutazai_runtime.agent.model_api.responses import ModelResponse, ResponsesFormat
 from sutazai_runtime.agent.model_api.responses_body import ResponsesBody
 from sutazai_runtime.agent.parsing import parsed
@@ -31,9 +34,10 @@ BODIES: dict[str, type[Body]] = {
     "/v1/responses": ResponsesBody,
     "/v1/completions": CompletionBody,
     "/v1/embeddings": EmbeddingBody,
+    "/v1/messages": MessagesBody,
 }
 STREAM: dict[int | str, dict[str, Any]] = {200: {"content": {"text/event-stream": {"schema": {"type": "string"}}}}}
-Generating = TypeVar("Generating", ChatBody, ResponsesBody, CompletionBody)
+Generating = TypeVar("Generating", ChatBody, ResponsesBody, CompletionBody, MessagesBody)
 
 
 def add_model_api(app: FastAPI, settings: AgentSettings, service: Service, consumers: Consumers) -> None:
@@ -45,7 +49,7 @@ def add_model_api(app: FastAPI, settings: AgentSettings, service: Service, consu
             generation = await Generation.of(request, body, body.chat(), settings, service)
             return await while_connected(request, generation.respond(service, output(generation, body)))
         except Problem as problem:
-            return refusal(problem)
+            return refusal(problem, anthropic_error if kind is MessagesBody else openai_error)
 
     @app.post(
         "/v1/chat/completions", summary="Create a chat completion", response_model=ChatCompletion, responses=STREAM
@@ -63,6 +67,11 @@ def add_model_api(app: FastAPI, settings: AgentSettings, service: Service, consu
     async def post_completion(request: Request) -> Response:
         """The model gets the prompt as it is, without a chat template."""
         return await generate(request, CompletionBody, CompletionFormat)
+
+    @app.post("/v1/messages", summary="Create a message", response_model=AnthropicResponse, responses=STREAM)
+    async def post_message(request: Request) -> Response:
+        """Compatible with Anthropic's Messages API."""
+        return await generate(request, MessagesBody, MessagesFormat)
 
     add_models(app, settings.models, consumers)
     add_embeddings(app, settings, service)

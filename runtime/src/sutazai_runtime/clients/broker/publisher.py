@@ -21,6 +21,8 @@ from sutazai_runtime.core import tracing
 
 # While no node can be reached, who asks is told so after this time.
 REFUSE_SECONDS = 2.0
+# For a message above 16 MiB, RabbitMQ closes the channel, which all requests share.
+LARGEST_MESSAGE = 15 << 20
 
 
 class NotConfirmed(Exception):
@@ -29,6 +31,10 @@ class NotConfirmed(Exception):
 
 class Rejected(NotConfirmed):
     """The broker says that it doesn't take it."""
+
+
+class TooLarge(Exception):
+    """The task was not sent, because RabbitMQ would not take it."""
 
 
 @dataclass
@@ -93,6 +99,8 @@ class Publisher(BrokerConnection):
     ) -> None:
         """Returns when the broker has the task."""
         message, queue = message_of(self._app, task, task_id, arguments, reply_to, headers or {})
+        if len(message.body) > LARGEST_MESSAGE:
+            raise TooLarge(f"as a queued task, the request is larger than the limit of {LARGEST_MESSAGE} bytes")
         sending = Sending(message, queue.exchange.name, queue.routing_key, self._loop.create_future())
         self._waiting.append(sending)
         self.wake()

@@ -79,19 +79,12 @@ class ModelClient:
 
     def chat(self, chat: Chat, tell: Callable[[str], None]) -> dict[str, Any]:
         """The same seed would repeat a malformed tool call, so it gets one more attempt with another seed."""
-        told = False
-
-        def noting(text: str) -> None:
-            nonlocal told
-            told = told or bool(text and chat.stream)
-            tell(text)
-
         try:
             try:
-                return self._chat(chat, noting)
+                return self._chat(chat, tell)
             except MalformedCall:
-                if told:
-                    raise  # the client has a part of this output
+                if model_call.current().told:
+                    raise
             options = chat.options | {"seed": (chat.options.get("seed", 0) + 1) % 2**31}
             return self._chat(chat.model_copy(update={"options": options}), tell)
         except MalformedCall as error:

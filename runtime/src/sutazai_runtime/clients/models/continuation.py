@@ -9,6 +9,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
+from sutazai_runtime.clients.model_call import silent
 from sutazai_runtime.core.errors import TooLong
 from sutazai_runtime.schemas.chat import Output
 from sutazai_runtime.schemas.messages import Chat
@@ -48,7 +49,7 @@ def continued(
 
     def probe(path: str, body: Body) -> Output:
         """Ollama has no API that counts tokens. It caches the prompt, so these requests cost little."""
-        return stream(path, limited(body, 1), lambda _text: None)
+        return stream(path, limited(body, 1), silent)
 
     start = probe(*first)
     if not start.text:

@@ -16,6 +16,7 @@ from sutazai_runtime.clients.models.servers import NoEfforts, NoTools
 from sutazai_runtime.core.errors import Refused, Unavailable
 from sutazai_runtime.schemas.chat import Output
 from sutazai_runtime.schemas.messages import Chat
+from sutazai_runtime.schemas.parts import REASONING, keys_of_call
 from sutazai_runtime.schemas.task import TaskRequest
 
 # Otherwise Ollama drops the start of a prompt that does not fit into the context, also to make room for more output.
@@ -32,6 +33,10 @@ def _checked(output: Output, chat: Chat) -> Output:
         except ValueError as error:
             raise Refused(tool_grammar.NOT_ENFORCED) from error
     return output
+
+
+def _call_of(function: dict[str, Any]) -> dict[str, str]:
+    return {"name": str(function["name"]), "arguments": json.dumps(function.get("arguments") or {}, ensure_ascii=False)}
 
 
 class HttpBackend(OllamaEmbeddings):
@@ -89,6 +94,7 @@ class HttpBackend(OllamaEmbeddings):
 
     def _stream(self, path: str, body: dict[str, Any], tell: Callable[[str], None]) -> Output:
         output, tokens, done = Output(), list[str](), False
+        tell_part = (model_call.ModelCall() if tell is model_call.silent else model_call.current()).tell_part
         with self._asked(path, body) as response:
             for line in lines_of(response):
                 with parsing(line):
@@ -97,13 +103,16 @@ class HttpBackend(OllamaEmbeddings):
                         raise stream_error(part["error"])
                     message = part["message"] if "messages" in body else {**part, "content": part["response"]}
                     text, reasoning = str(message["content"]), str(message.get("thinking", ""))
-                    for call in message.get("tool_calls", ()):
-                        arguments = json.dumps(call["function"].get("arguments") or {}, ensure_ascii=False)
-                        output.tool_calls.append({"name": str(call["function"]["name"]), "arguments": arguments})
+                    calls = [_call_of(each["function"]) for each in message.get("tool_calls", ())]
                 output.text += text
                 output.reasoning += reasoning
                 tokens.append((text + reasoning).strip())
+                tell_part(REASONING, reasoning)
                 tell(text)
+                for call in calls:
+                    for key, value in zip(keys_of_call(len(output.tool_calls)), call.values(), strict=True):
+                        tell_part(key, value)
+                    output.tool_calls.append(call)
                 if part.get("done"):
                     output.finish_reason = part.get("done_reason") or "stop"
                     output.tokens = (part.get("prompt_eval_count", 0), part.get("eval_count", 0))

@@ -6,9 +6,11 @@ import json
 from typing import Any
 
 from sutazai_runtime.clients.models import tool_grammar
+from sutazai_runtime.core.errors import InvalidRequest
 from sutazai_runtime.schemas.messages import ANY_OBJECT, Chat, Message, Tool
 
 THINK: dict[str, bool | str] = {"none": False, "minimal": "low", "xhigh": "high", "max": "high"}
+THINKING_ARGUMENTS = {"enable_thinking", "thinking"}
 # The limits of inlining a schema's definitions.
 MAX_GROWTH, MAX_NESTED_REFERENCES = 8, 4
 
@@ -25,10 +27,20 @@ def chat_fields(chat: Chat) -> dict[str, Any]:
         # The grammar enforces the structure, but only the prompt can tell the model what the fields mean.
         messages = tool_grammar.instructed(messages, f"Respond with JSON that matches this schema: {schema}")
     # Ollama applies a format to a reasoning model only after the model has reasoned.
-    if chat.reasoning_effort and not (chat.reasoning_effort == "none" and "format" in fields):
-        fields["think"] = THINK.get(chat.reasoning_effort, chat.reasoning_effort)
+    effort = _effort_in(chat.template_arguments) or chat.reasoning_effort
+    if effort and not (effort == "none" and "format" in fields):
+        fields["think"] = THINK.get(effort, effort)
     names = tool_grammar.tool_names(messages)
     return {**fields, "messages": [_message(message, names) for message in messages]}
+
+
+def _effort_in(arguments: dict[str, Any]) -> str:
+    """Ollama's templates take no arguments. A model that can reason does so by default."""
+    if set(arguments) - THINKING_ARGUMENTS or not all(isinstance(value, bool) for value in arguments.values()):
+        raise InvalidRequest(
+            "with this model's server, chat_template_kwargs can only set enable_thinking to true or false"
+        )
+    return "" if all(arguments.values()) else "none"
 
 
 def _message(message: Message, tool_names: dict[str, str]) -> dict[str, Any]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections import defaultdict
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 from sutazai_runtime.clients import model_call
@@ -20,6 +20,7 @@ from sutazai_runtime.core.errors import TooLong, Unavailable
 from sutazai_runtime.core.settings import InferenceSettings
 from sutazai_runtime.schemas.chat import Output
 from sutazai_runtime.schemas.messages import ANY_OBJECT, Chat, Message
+from sutazai_runtime.schemas.parts import REASONING, TEXT, keys_of_call
 from sutazai_runtime.schemas.task import MemoryStore, TaskRequest
 
 
@@ -48,12 +49,16 @@ class OpenAiBackend(ModelClient):
                 return self._generate(chat, record, max_tokens=self._settings.default_max_tokens).result(chat)
             except TooLong:
                 # vLLM rejects a limit that is larger than the rest of the context. The context then limits the output.
-                if streamed:
+                if any(streamed) or model_call.current().told:
                     raise
         return self._generate(chat, tell).result(chat)
 
     def _generate(self, chat: Chat, tell: Callable[[str], None], **defaults: int) -> Output:
         options = {"max_tokens" if name == "num_predict" else name: value for name, value in chat.options.items()}
+        if "repeat_penalty" in options:
+            options["repetition_penalty"] = options[
+                "repeat_penalty"
+            ]  # llama-server reads the first name, and vLLM this
         body = {
             **defaults,
             **options,
@@ -62,15 +67,19 @@ class OpenAiBackend(ModelClient):
             "stream": True,
             "stream_options": {"include_usage": True},
         }
-        output = Output(finish_reason="")
+        output, tell_part = Output(finish_reason=""), model_call.current().tell_part
         calls: dict[int, dict[str, str]] = defaultdict(lambda: {"name": "", "arguments": ""})
         with self._asked("/completions" if chat.raw else "/chat/completions", body) as response:
             for line in lines_of(response):
                 field, _, data = line.partition(":")
                 if field == "data" and data.strip() != "[DONE]":
                     with parsing(line):
-                        text = _add_chunk(json.loads(data), output, calls)
-                    tell(text)
+                        parts = list(_add_chunk(json.loads(data), output, calls))
+                    for key, text in parts:
+                        if key == TEXT:
+                            tell(text)
+                        else:
+                            tell_part(key, text)
         if not output.finish_reason:
             raise Unavailable(INCOMPLETE)
         output.tool_calls = [{**call, "arguments": call["arguments"] or "{}"} for call in calls.values()]
@@ -103,6 +112,8 @@ def chat_fields(chat: Chat) -> dict[str, Any]:
         }
     if chat.reasoning_effort:
         fields["reasoning_effort"] = chat.reasoning_effort
+    if chat.template_arguments:
+        fields["chat_template_kwargs"] = chat.template_arguments
     return fields
 
 
@@ -121,21 +132,29 @@ def _message(message: Message) -> dict[str, Any]:
     return fields
 
 
-def _add_chunk(chunk: dict[str, Any], output: Output, calls: dict[int, dict[str, str]]) -> str:
-    """Returns the chunk's text."""
+def _add_chunk(chunk: dict[str, Any], output: Output, calls: dict[int, dict[str, str]]) -> Iterator[tuple[str, str]]:
+    """Yields the parts to stream, with their keys."""
     if chunk.get("error"):
         raise stream_error(chunk["error"])
     if tokens := chunk.get("usage"):
         output.tokens = (int(tokens["prompt_tokens"]), int(tokens["completion_tokens"]))
     if not chunk.get("choices"):
-        return ""
+        return
     choice = chunk["choices"][0]
     delta = choice.get("delta") or {}
     text: str = delta.get("content") or choice.get("text") or ""
+    reasoning: str = delta.get("reasoning_content") or delta.get("reasoning") or ""
     output.text += text
-    output.reasoning += delta.get("reasoning_content") or delta.get("reasoning") or ""
+    output.reasoning += reasoning
     output.finish_reason = choice.get("finish_reason") or output.finish_reason
-    for call in delta.get("tool_calls") or ():
-        for key in ("name", "arguments"):
-            calls[call["index"]][key] += (call.get("function") or {}).get(key) or ""
-    return text
+    yield from ((REASONING, reasoning), (TEXT, text))
+    for given in delta.get("tool_calls") or ():
+        call, function = calls[given["index"]], given.get("function") or {}
+        name_key, arguments_key = keys_of_call(list(calls).index(given["index"]))
+        if not call["arguments"]:  # some servers repeat the name with each part of the arguments
+            call["name"] += function.get("name") or ""
+        if arguments := function.get("arguments"):
+            # A name can come in parts, and is complete when the arguments start.
+            yield name_key, "" if call["arguments"] else call["name"]
+            yield arguments_key, arguments
+            call["arguments"] += arguments

@@ -1,0 +1,111 @@
+"""Task results stay within their share of Redis' memory, and stay readable. With real servers."""
+
+from __future__ import annotations
+
+import json
+import uuid
+
+import pytest
+import redis
+from servers_here import agent, environment, partition_worker, served, wait_for, worker
+from slow_model import SlowModel
+from test_history_servers import database, writer
+
+from sutazai_runtime.clients.result_budget import GRACE_SECONDS, OVERHEAD_BYTES, BudgetSettings, ResultBudget
+from sutazai_runtime.clients.state import State, connect
+from sutazai_runtime.clients.task_keys import TaskKeys
+from sutazai_runtime.core.partitioning import partition_names
+from tests.integration import redis_servers
+
+__all__ = ["database"]
+
+MEMORY = 100_000_000  # of each of the three masters
+
+
+@pytest.fixture
+def state(redis_settings):
+    def limit(size):
+        for node in redis_settings.nodes:
+            login = {"username": "admin", "password": redis_servers.PASSWORD, "ssl_ca_certs": redis_settings.ca_file}
+            with redis.Redis(*node.split(":"), ssl=True, **login) as admin:
+                admin.config_set("maxmemory", size)
+                for key in admin.scan_iter("tenant:*:results"):
+                    admin.delete(key)
+
+    limit(MEMORY)
+    yield State(connect(redis_settings))
+    limit(0)
+
+
+def is_kept(state, keys):
+    return state.client.ttl(keys.answer) > GRACE_SECONDS
+
+
+def test_the_oldest_results_expire_beyond_a_tenants_share_and_beyond_the_total(state):
+    def add(tenant, count):
+        tasks = [TaskKeys(str(uuid.uuid4()), tenant) for _ in range(count)]
+        for keys in tasks:
+            state.first(keys.answer, {"status": "done"})
+        budget.add(dict.fromkeys(tasks, 3 * MEMORY // 100 - OVERHEAD_BYTES))
+        return tasks
+
+    budget = ResultBudget(state, BudgetSettings(memory_percent=5, tenant_memory_percent=3))
+    quiet, flood = add(1, 2), add(2, 3)
+    assert all(is_kept(state, keys) for keys in quiet + flood)
+    for _ in range(4):
+        flood += add(2, 1)
+    assert [is_kept(state, keys) for keys in quiet + flood] == [True] * 2 + [False] * 4 + [True] * 3
+    third = add(3, 3)
+    assert sum(is_kept(state, keys) for keys in quiet + flood + third) == 5 and all(
+        is_kept(state, each) for each in third
+    )
+
+
+def test_results_beyond_the_budget_are_read_and_repeated_from_the_history(
+    state, database, topology, broker_settings, redis_settings, tmp_path
+):
+    def expire(task_id):
+        keys = TaskKeys(task_id, 1)
+        wait_for(lambda: not is_kept(state, keys), "the result stays in Redis")
+        state.delete(keys.answer)
+
+    model = SlowModel()
+    model.may_finish.set()
+    settings = {"INFERENCE_BACKEND": "http", "INFERENCE_URL": model.url, "INFERENCE_MODEL": "slow"}
+    settings |= {"RESULTS_TENANT_MEMORY_PERCENT": "0.0001"}
+    variables = environment(
+        broker_settings, redis_settings, **database.settings, **{f"SUTAZAI_{k}": v for k, v in settings.items()}
+    )
+    task = {"url": "/v1/tasks", "json": {"tenant_id": 1, "agent_id": "a", "prompt": "Hi", "task_id": str(uuid.uuid4())}}
+    chat = {"url": "/v1/chat/completions", "json": {"messages": [{"role": "user", "content": "Hi"}], "max_tokens": 2}}
+    chat["headers"] = embedding_key = {"Idempotency-Key": str(uuid.uuid4())}
+    with (
+        served(model.server),
+        worker(tmp_path, variables, "inference"),
+        partition_worker(tmp_path, variables, *partition_names()),
+        agent(tmp_path, variables) as running,
+    ):
+        first = [running.http.post(**request).json() for request in (task, chat)]
+        ids = [first[0]["task_id"], first[1]["id"].removeprefix("chatcmpl-")]
+        assert all(is_kept(state, TaskKeys(each, 1)) for each in ids), "Redis has the only copy"
+        with writer(tmp_path, variables):
+            for each in ids:
+                expire(each)
+            assert running.http.get(f"/v1/tasks/{ids[0]}").json() == first[0]
+            assert [running.http.post(**request).json() for request in (task, chat)] == first
+        assert len(model.requests) == 2
+        # An erasure finds a result's owner at its end.
+        assert list(json.loads(state.client.get(TaskKeys(ids[0], 1).answer)))[-2:] in (
+            ["agent", "tenant"],
+            ["tenant", "agent"],
+        )
+
+        def vectors():
+            return [key for key in state.client.scan_iter("task:*:answer") if "vectors" in state.client.get(key)]
+
+        before = set(vectors())
+        assert running.http.post("/v1/embeddings", json={"input": "a"}).is_success
+        wait_for(lambda: set(vectors()) <= before, "delivered vectors stay in Redis")
+        assert running.http.post("/v1/embeddings", json={"input": "a"}, headers=embedding_key).is_success
+        (key,) = set(vectors()) - before
+        wait_for(lambda: state.client.ttl(key) <= GRACE_SECONDS, "vectors do not count toward the budget")
