@@ -278,10 +278,11 @@ def test_a_removed_node_loses_its_access_to_the_applications(platform):
     assert all(map(succeeds, probes))
     with edited_hosts() as everything:
         del everything["children"]["agents_removed"], everything["hosts"][name]
-    play("firewall.yml")
+    play("site.yml")
     assert not any(map(succeeds, probes))
     docker("stop", name)
     assert [store for store, seen in application_data(platform, "later").items() if text not in seen] == []
+    wait_until_healthy()
 
 
 def test_growth_to_five_hosts_fails_no_request(platform):
