@@ -173,3 +173,19 @@ def test_an_answer_is_read_while_it_grows(topology, broker_settings, redis_setti
         refused = running.http.post(CHAT, json=ASKED)
         assert (refused.status_code, refused.json()["error"]["code"]) == (400, "context_length_exceeded")
         assert error_of(running.http.post(CHAT, json=body)) == refused.json()["error"]
+
+
+def test_a_rejected_retry_leaves_its_task_to_the_next_retry():
+    class Noting(Recorded):
+        noted = uuid.uuid4().hex
+
+        async def take_abandoned(self, _request):
+            found, self.noted = self.noted, ""
+            return found
+
+        def abandon(self, _request, occasion):
+            self.noted = occasion
+
+    service = Noting(error=Overloaded("it is full"))
+    assert ask(service, path=CHAT, json=ASKED, headers={"X-Stainless-Retry-Count": "1"}).status_code == 429
+    assert service.noted == Noting.noted

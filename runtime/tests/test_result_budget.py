@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import uuid
+from unittest.mock import Mock
 
 import pytest
 import redis
@@ -11,10 +12,16 @@ from servers_here import agent, environment, partition_worker, served, wait_for,
 from slow_model import SlowModel
 from test_history_servers import database, writer
 
+from sutazai_runtime.clients.history.database import Database
+from sutazai_runtime.clients.inference import EchoBackend, answered
 from sutazai_runtime.clients.result_budget import GRACE_SECONDS, OVERHEAD_BYTES, BudgetSettings, ResultBudget
 from sutazai_runtime.clients.state import State, connect
 from sutazai_runtime.clients.task_keys import TaskKeys
 from sutazai_runtime.core.partitioning import partition_names
+from sutazai_runtime.core.settings import HistorySettings
+from sutazai_runtime.history.table import insert
+from sutazai_runtime.schemas.history import row_of
+from sutazai_runtime.schemas.task import TaskRequest
 from tests.integration import redis_servers
 
 __all__ = ["database"]
@@ -103,9 +110,21 @@ def test_results_beyond_the_budget_are_read_and_repeated_from_the_history(
         def vectors():
             return [key for key in state.client.scan_iter("task:*:answer") if "vectors" in state.client.get(key)]
 
-        before = set(vectors())
+        before, listed = set(vectors()), state.client.zrange("tenant:{all}:results", 0, -1)
         assert running.http.post("/v1/embeddings", json={"input": "a"}).is_success
         wait_for(lambda: set(vectors()) <= before, "delivered vectors stay in Redis")
+        assert state.client.zrange("tenant:{all}:results", 0, -1) == listed
         assert running.http.post("/v1/embeddings", json={"input": "a"}, headers=embedding_key).is_success
         (key,) = set(vectors()) - before
         wait_for(lambda: state.client.ttl(key) <= GRACE_SECONDS, "vectors do not count toward the budget")
+
+
+def test_a_result_is_not_listed_if_the_history_has_another_one_with_its_id(state, database, monkeypatch):
+    for name, value in database.settings.items():
+        monkeypatch.setenv(name, value)
+    connection, budget, task_id = Database(HistorySettings.load(), 60), Mock(), str(uuid.uuid4())
+    request = TaskRequest(tenant_id=1, agent_id="a", prompt="Hi")
+    first, later = (row_of(task_id, request, answered(EchoBackend(), request)) for _ in range(2))
+    for row in (first, later, first):
+        assert insert(connection, state, [f"[{row}]"], budget) == {}
+    assert [len(each.args[0]) for each in budget.add.call_args_list] == [1, 0, 1]

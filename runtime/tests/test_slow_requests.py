@@ -8,12 +8,19 @@ import time
 import uuid
 from concurrent.futures import ThreadPoolExecutor
 
+import httpx
 import openai
 import pytest
 from servers_here import agent, environment, served, wait_for, worker
 from slow_model import SlowModel
 from test_chat import chunks
 from test_usage_control import Platform, text_of
+
+from sutazai_runtime.agent.idempotency import identified, occasion_of
+from sutazai_runtime.clients.state import State, connect
+from sutazai_runtime.clients.task_keys import TaskKeys
+from sutazai_runtime.clients.usage import presence
+from sutazai_runtime.schemas.embedding import EmbeddingRequest
 
 DEADLINE = 12
 
@@ -49,6 +56,7 @@ def variables(topology, broker_settings, redis_settings, model):
         "AGENT_CHAT_SECONDS": DEADLINE,
         "AGENT_DRAIN_SECONDS": DEADLINE,
         "AGENT_RESUME_SECONDS": 5,
+        "USAGE_CONSUMERS": '[{"name": "waiting", "token_budget": 10000}]',
     }
     topology.delete("/queues/%2F/inference/contents")
     yield environment(broker_settings, redis_settings, **{f"SUTAZAI_{k}": str(v) for k, v in settings.items()})
@@ -135,6 +143,14 @@ class TestWithTwoWorkers:
         platform.model.load(6)
         assert ask(client_of(platform, max_retries=0), "Count") == counted(5)
 
+    def test_a_client_that_gives_up_on_a_loading_model_pays_nothing(self, platform):
+        wait_for(lambda: platform.chat("waiting").is_success, "the agent cannot check the budget")
+        spent = platform.usage("show", "waiting")
+        platform.model.load(600)
+        with pytest.raises(httpx.ReadTimeout):
+            platform.http.post(**platform.request("waiting"), timeout=2)
+        wait_for(lambda: platform.usage("show", "waiting") == spent, "the reservation stays spent", 40)
+
     def test_a_request_that_waited_until_the_deadline_may_be_retried(self, platform):
         platform.model.load(DEADLINE + 2)
         key = new_key()
@@ -211,3 +227,17 @@ def test_another_worker_continues_the_stream_of_a_killed_worker(platform, tmp_pa
         platform.model.may_finish.set()
         with worker(tmp_path, platform.variables, "inference"):
             assert text_of([*first, *rest]) == counted(5)
+
+
+def test_a_client_learns_of_a_temporary_failure_whose_notification_was_lost(platform, redis_settings, tmp_path):
+    variables = platform.variables | {"SUTAZAI_AGENT_CHAT_SECONDS": "600"}
+    with agent(tmp_path, variables) as other, ThreadPoolExecutor() as threads:
+        key, task = uuid.uuid4(), EmbeddingRequest(tenant_id=1, agent_id="chat", prompt="a", texts=("a",))
+        task_id = str(identified(task, occasion_of({"Idempotency-Key": str(key)}, None)).task_id)
+        posted = threads.submit(
+            other.http.post, "/v1/embeddings", json={"input": "a"}, headers={"Idempotency-Key": str(key)}
+        )
+        State(connect(redis_settings)).run(
+            presence.dismiss_command(TaskKeys(task_id, 1, submitted_at=time.time() + 60))
+        )
+        assert (posted.result().status_code, "temporary error" in posted.result().text) == (503, True)

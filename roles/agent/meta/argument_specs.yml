@@ -192,9 +192,10 @@ argument_specs:
         type: int
         default: 5
       agent_drain_seconds:
-        description: Second phase of a graceful shutdown, in seconds. The agent exits when its requests have finished, or after this time.
+        description: >-
+          Second phase of a graceful shutdown, in seconds. The agent exits when its requests have finished, or after this time. The default is the
+          deadline, or what fits into an C(agent_stop_grace_seconds) in the inventory.
         type: int
-        default: "{{ agent_deadline_seconds }}"
       agent_stop_grace_seconds:
         description: Time after which Docker kills a stopping agent, in seconds. Must exceed the sum of O(agent_lame_duck_seconds) and O(agent_drain_seconds).
         type: int

@@ -194,3 +194,10 @@ def test_valid_limits_reach_the_agents():
     assert refusals(agent_consumer_limits=limits) == []
     environment = Role("agent", {**INVENTORY, "agent_consumer_limits": limits}).value("__agent_common_environment")
     assert json.loads(environment["SUTAZAI_USAGE_CONSUMERS"]) == limits
+
+
+@pytest.mark.parametrize(("grace", "drain"), [(None, 900), (75, 60), (300, 285), (5000, 900)])
+def test_agents_drain_until_the_deadline_or_within_an_exported_grace_period(grace, drain):
+    pinned = {"agent_stop_grace_seconds": grace} if grace else {}
+    role = Role("agent", {**INVENTORY, **pinned, "hostvars": {**INVENTORY["hostvars"], "manager-1": pinned}})
+    assert (role.value("agent_drain_seconds"), errors(role)) == (drain, [])

@@ -22,7 +22,9 @@ from sutazai_runtime.clients.inference import failed
 from sutazai_runtime.clients.state import State
 from sutazai_runtime.clients.task_keys import TaskKeys
 from sutazai_runtime.clients.usage import counters, presence
+from sutazai_runtime.core.errors import TEMPORARY
 from sutazai_runtime.schemas.chat import ChatRequest
+from sutazai_runtime.schemas.embedding import UnkeyedEmbeddingRequest
 from sutazai_runtime.schemas.task import TaskRequest
 
 RENEW_SECONDS = 20
@@ -31,6 +33,7 @@ RENEWALS = 3600 // RENEW_SECONDS
 RENEWALS_PER_WINDOW = 6
 # OpenAI's and Anthropic's libraries retry within 8 s.
 RETRY_SECONDS = 30
+DISMISSED = {"status": "failed", "reason": "the task failed with a temporary error. Retry later", TEMPORARY: True}
 _TAKE = "return redis.call('SET', KEYS[1], '', 'XX', 'GET', 'KEEPTTL')"
 
 
@@ -61,6 +64,8 @@ class ControlledService(QueueService):
         origin = ticket.origin
         if origin and isinstance(request, ChatRequest):
             origin = replace(origin, resume_seconds=self._resume_seconds if cancellable else 0, parts=True)
+        elif origin and isinstance(request, UnkeyedEmbeddingRequest):
+            origin = replace(origin, single_use=True)
         keys = TaskKeys(task_id, request.tenant_id, submitted_at=time.time(), origin=origin)
         try:
             await self._submit(keys, request, awaited or bool(ticket.leases))
@@ -88,6 +93,9 @@ class ControlledService(QueueService):
                 break
             # In case the worker's notification was lost.
             if presence.cancelled_since(await self._redis.run("GET", keys.client), since):
+                # `attending` submits a cancellable chat again. Any other task has a mark only after a temporary failure.
+                if keys.origin and not keys.origin.resume_seconds:
+                    self._answer(keys, DISMISSED)
                 break
             await self._admission.renew(ticket)
         await self._admission.release(ticket)

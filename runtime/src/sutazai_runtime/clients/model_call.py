@@ -18,6 +18,8 @@ class ModelCall:
     accepted: Callable[[], None] = lambda: None
     #: Whether to wait for model servers that are busy or loading, instead of raising Unavailable.
     patient: bool = False
+    #: Whether the call waits for such a server now, so that no model works on it.
+    paused: bool = False
     #: Streams reasoning, or the name or arguments of a tool call. The first argument is a key from schemas/parts.py.
     tell_part: Callable[[str, str], None] = lambda _key, _text: None
     #: Whether the client has received some of the output.

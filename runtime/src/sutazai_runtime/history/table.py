@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import uuid
 from collections import defaultdict
 from collections.abc import Sequence
 from typing import LiteralString
@@ -11,6 +12,7 @@ import psycopg
 
 from sutazai_runtime.clients.erasure.marks import Dated, erased
 from sutazai_runtime.clients.history.database import OVERFLOW, Database, is_hopeless
+from sutazai_runtime.clients.history.queries import answer_of
 from sutazai_runtime.clients.result_budget import ResultBudget
 from sutazai_runtime.clients.state import State
 from sutazai_runtime.clients.task_keys import TaskKeys
@@ -23,6 +25,7 @@ SELECT {id_value} (found ->> 'task_id')::uuid, (found ->> 'agent_id')::uuid, (fo
        to_timestamp((found ->> 'answered_at')::float8) AT TIME ZONE 'UTC'
 FROM jsonb_array_elements(%s::jsonb) AS found
 ON CONFLICT (task_id, tenant_id) DO NOTHING
+RETURNING task_id::text, tenant_id
 """
 INTO_PARTITION = INSERT.format(table="agent_data", id_column="", id_value="")
 # Both tables use one sequence, so that a tenant's rows keep their order when the tenant gets a partition.
@@ -46,7 +49,9 @@ def insert(
     valid = [row for found in rows.values() for row in found or ()]
     dated = [Dated(row["tenant_id"], row["data"]["agent_id"], row["task_id"], row["answered_at"]) for row in valid]
     try:
-        _insert(database, [row for row, is_erased in zip(valid, erased(state, dated), strict=True) if not is_erased])
+        inserted = _insert(
+            database, [row for row, is_erased in zip(valid, erased(state, dated), strict=True) if not is_erased]
+        )
     except psycopg.Error as error:
         if not is_hopeless(error):
             raise
@@ -56,7 +61,7 @@ def insert(
         refused[messages[0]] = error.diag.message_primary or type(error).__name__
     else:
         if budget:
-            budget.add(_result_sizes(valid))
+            budget.add(_result_sizes(database, valid, set(inserted)))
     # An erasure may have started during the insertion, and missed the rows.
     if late := [task for task, is_erased in zip(dated, erased(state, dated), strict=True) if is_erased]:
         for table in database.tables():
@@ -64,22 +69,27 @@ def insert(
     return refused
 
 
-def _result_sizes(rows: list[Row]) -> dict[TaskKeys, int]:
+def _result_sizes(database: Database, rows: list[Row], inserted: set[tuple[str, int]]) -> dict[TaskKeys, int]:
     """The results that the history now has in full. Workers count vectors themselves."""
-    results = {TaskKeys(row["task_id"], row["tenant_id"]): row["data"].get("answer") for row in rows}
-    return {
-        keys: len(json.dumps(result))
-        for keys, result in results.items()
-        if isinstance(result, dict) and not result.keys() & {"vectors", "too_large"}
-    }
+    sizes = {}
+    for row in rows:
+        task_id, tenant, result = str(uuid.UUID(row["task_id"])), row["tenant_id"], row["data"].get("answer")
+        if not isinstance(result, dict) or result.keys() & {"vectors", "too_large"}:
+            continue
+        # The table keeps the first row of an ID, which a client can use again after its result has expired.
+        kept = result if (task_id, tenant) in inserted else answer_of(database, tenant, task_id) or {}
+        if kept.get("answered_at") == result.get("answered_at"):
+            sizes[TaskKeys(task_id, tenant)] = len(json.dumps(result))
+    return sizes
 
 
-def _insert(database: Database, rows: list[Row]) -> None:
+def _insert(database: Database, rows: list[Row]) -> list[tuple[str, int]]:
+    """Returns the task ID and the tenant of each new row."""
     if not rows:
-        return
+        return []
     text = storable(json.dumps(rows, ensure_ascii=False))
     try:
-        database.run(INTO_PARTITION, text)
+        return database.run(INTO_PARTITION, text)
     except psycopg.errors.CheckViolation as error:
         # A missing partition is the only such error that names no constraint.
         if error.diag.constraint_name or OVERFLOW not in database.tables():
@@ -88,7 +98,5 @@ def _insert(database: Database, rows: list[Row]) -> None:
         for row in rows:
             by_tenant[row["tenant_id"]].append(row)
         if len(by_tenant) == 1:
-            database.run(INTO_OVERFLOW, text)
-        else:
-            for of_tenant in by_tenant.values():
-                _insert(database, of_tenant)
+            return database.run(INTO_OVERFLOW, text)
+        return [each for of_tenant in by_tenant.values() for each in _insert(database, of_tenant)]

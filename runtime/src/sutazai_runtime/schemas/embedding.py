@@ -36,6 +36,10 @@ class EmbeddingRequest(TaskRequest):
         return {"vectors": [packed(vector) for vector in vectors], "tokens": tokens}
 
 
+class UnkeyedEmbeddingRequest(EmbeddingRequest):
+    """Without an idempotency key, no client can request the result again."""
+
+
 def packed(vector: Sequence[float]) -> str:
     """A fifth of what its numbers would be as text. Clients of OpenAI's API ask for this form, too."""
     return base64.b64encode(struct.pack(f"<{len(vector)}f", *vector)).decode()

@@ -24,6 +24,8 @@ class Origin:
     reservation: str = ""
     #: Whether the agent reads reasoning and tool calls in a stream (schemas/parts.py).
     parts: bool = False
+    #: Whether the agent deletes the result when it has read it.
+    single_use: bool = False
 
     def header(self) -> str:
         return json.dumps(asdict(self))

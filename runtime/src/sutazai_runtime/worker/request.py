@@ -13,7 +13,7 @@ from celery.utils.log import get_logger
 from celery.worker import state
 from celery.worker.request import Request as CeleryRequest
 
-from sutazai_runtime.clients.broker.app import GRACE_SECONDS, STREAM_LIMIT
+from sutazai_runtime.clients.broker.app import GRACE_SECONDS, HELD
 from sutazai_runtime.core.routing import UNORDERED
 
 NAME = f"{__name__}:Request"
@@ -28,7 +28,10 @@ class Request(CeleryRequest):  # type: ignore[misc]  # celery has no types
         super().__init__(*arguments, **options)
         chat = self.kwargs.get("chat") if self.name == UNORDERED and isinstance(self.kwargs, dict) else None
         if isinstance(chat, dict) and chat.get("stream"):
-            self.time_limits = (self.app.conf[STREAM_LIMIT] + GRACE_SECONDS, self.app.conf[STREAM_LIMIT])
+            # A worker prefetches tasks from each of its queues, and their wait counts toward RabbitMQ's timeout.
+            share = self.app.conf[HELD] // len(self.app.amqp.queues.consume_from)
+            hard = max(share, self.app.conf.task_time_limit)
+            self.time_limits = (hard, hard - GRACE_SECONDS)
 
     def on_failure(self, exc_info: Any, send_failed_event: bool = True, return_ok: bool = False) -> None:
         """Of a task that timed out, `on_timeout` follows at once, and does all of it once more."""

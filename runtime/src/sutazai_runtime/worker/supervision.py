@@ -68,7 +68,7 @@ def supervised(
         with model_call.running(call):
             result = answered(backend, request, tell)
     except Cancelled as cancelled:
-        cancelled.started = True
+        cancelled.started = call.told or not call.paused
         raise
     # The result comes last, because an erasure looks for the owner at the end.
     counted = {"usage": usage(*call.tokens)} if call.tokens else {}

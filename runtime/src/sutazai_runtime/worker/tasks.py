@@ -49,6 +49,8 @@ log = get_task_logger(__name__)
 ERASED_HEADER = "sutazai_erased"
 CANCELLED = {"status": "failed", "reason": "Cancelled: the client has left"}
 TEMPORARY_ERRORS = (Unavailable, RedisError, Stopped, SoftTimeLimitExceeded, TimeLimitExceeded)
+# For a result whose agent fails before it can delete it. Longer than a failover.
+SINGLE_USE_SECONDS = 60
 # The bounds of the time after which the copy of a running task is checked again.
 SHORTEST_DELAY_SECONDS, LONGEST_DELAY_SECONDS = 2, 30
 # Each by an argument that the others don't have.
@@ -145,7 +147,9 @@ class Tools:
         """Returns the stored result. A temporary failure is only reported to the waiting agent."""
         if not answer.value.get(TEMPORARY):
             stored = write_one(self.state, answer)
-            if answer.is_last_task and answer.keys.scoped and "vectors" in stored:
+            if answer.keys.origin and answer.keys.origin.single_use:
+                self.state.unconfirmed.run(["EXPIRE", answer.keys.answer, SINGLE_USE_SECONDS])
+            elif answer.is_last_task and answer.keys.scoped and "vectors" in stored:
                 self.budget.add({answer.keys: sum(len(vector) + 3 for vector in stored["vectors"])})
             return stored
         commands = budgets.finish_commands(answer.keys.origin, budgets.charge_for(answer.value))

@@ -23,7 +23,7 @@ from sutazai_runtime.agent.model_api.submission import answered, repetition_head
 from sutazai_runtime.agent.parsing import edge_request_id, parsed, validated
 from sutazai_runtime.agent.service import Answer, Service
 from sutazai_runtime.agent.settings import DEFAULT_MODEL, AgentSettings
-from sutazai_runtime.schemas.embedding import EmbeddingRequest, unpacked
+from sutazai_runtime.schemas.embedding import EmbeddingRequest, UnkeyedEmbeddingRequest, unpacked
 
 VECTORS_PER_CHUNK = 16
 MAX_DIMENSIONS = 65_536
@@ -93,8 +93,9 @@ def add_embeddings(app: FastAPI, settings: AgentSettings, service: Service) -> N
             model = model_for(settings.models, wanted.model, "embedding")
             fields = {"prompt": wanted.input[0], "texts": wanted.input, "dimensions": wanted.dimensions or 0}
             name = "" if wanted.model == DEFAULT_MODEL else model.name
-            task = validated({**whose(request), **fields, "model": name}, EmbeddingRequest)
             headers = repetition_headers(request)
+            kind = EmbeddingRequest if headers[KEY] else UnkeyedEmbeddingRequest
+            task = validated({**whose(request), **fields, "model": name}, kind)
             task = identified(task, occasion_of(headers, edge_request_id(request)))
             result = await service.wait(await take(service, task), task.tenant_id, settings.chat_seconds)
             answer = await answered(service, task, result, settings.chat_seconds)

@@ -20,7 +20,7 @@ from sutazai_runtime.agent.model_api.models import model_for
 from sutazai_runtime.agent.model_api.output import Format, Streamed
 from sutazai_runtime.agent.model_api.submission import answered, is_library_retry, repetition_headers, whose
 from sutazai_runtime.agent.parsing import edge_request_id, validated
-from sutazai_runtime.agent.service import Service
+from sutazai_runtime.agent.service import Answer, Service
 from sutazai_runtime.agent.settings import DEFAULT_MODEL, AgentSettings
 from sutazai_runtime.clients.streaming import Diverged
 from sutazai_runtime.schemas.chat import ChatRequest
@@ -87,23 +87,17 @@ class Generation:
         return cls(task, model.name, occasion, resumed, settings.chat_seconds)
 
     async def respond(self, service: Service, output: Format) -> Response:
-        task_id, stream_wanted, since = str(self.task_id), self._task.chat.stream, 0.0
-        if not (stream_wanted and self._resumed and service.keeps_tasks):
+        if not self._task.chat.stream:
+            return JSONResponse(
+                output.whole(await answered(service, self._task, await self._result(service), self._seconds))
+            )
+        since = 0.0
+        if not (self._resumed and service.keeps_tasks):
             since = time.time()
             await take(service, self._task)
-        attending = service.attending(task_id, self._task, since)
-        if not stream_wanted:
-            result = None
-            try:
-                async with attending:
-                    result = await service.wait(task_id, self._task.tenant_id, self._seconds)
-            finally:
-                if result is None:
-                    service.abandon(self._request, self._first.occasion.hex)
-            return JSONResponse(output.whole(await answered(service, self._task, result, self._seconds)))
 
         async def attended() -> AsyncIterator[str]:
-            async with attending:
+            async with service.attending(str(self.task_id), self._task, since):
                 async for each in self._events(service, output):
                     yield each
 
@@ -118,6 +112,18 @@ class Generation:
 
         headers = {"Cache-Control": "no-cache", "X-Accel-Buffering": "no"}
         return StreamingResponse(stream(), media_type="text/event-stream", headers=headers)
+
+    async def _result(self, service: Service) -> Answer | None:
+        """If the request is rejected, disconnects or times out, the client's next retry gets the same task."""
+        result, since = None, time.time()
+        try:
+            task_id = await take(service, self._task)
+            async with service.attending(task_id, self._task, since):
+                result = await service.wait(task_id, self._task.tenant_id, self._seconds)
+            return result
+        finally:
+            if result is None:
+                service.abandon(self._request, self._first.occasion.hex)
 
     async def _events(self, service: Service, output: Format) -> AsyncIterator[str]:
         """Raises Problem only before the first event. Later, an error is the last event."""

@@ -34,8 +34,8 @@ SOCKET_SETTINGS = {
     socket.TCP_KEEPCNT: 2,
 }
 CONNECT_SECONDS = 2
-# The key in Celery's configuration for the soft time limit of a streamed chat.
-STREAM_LIMIT = "sutazai_stream_time_limit"
+# The key of SUTAZAI_TASKS_HELD_SECONDS in Celery's configuration.
+HELD = "sutazai_held_seconds"
 
 
 class CannotPublish(Exception):
@@ -110,7 +110,7 @@ def configuration(settings: TaskSettings) -> dict[str, Any]:
         "worker_cancel_long_running_tasks_on_connection_loss": True,
         "task_time_limit": settings.time_limit_seconds + GRACE_SECONDS,
         "task_soft_time_limit": settings.time_limit_seconds,
-        STREAM_LIMIT: max(settings.time_limit_seconds, settings.held_seconds - GRACE_SECONDS),
+        HELD: settings.held_seconds,
         # Answers are in Redis by the task's id (worker/answers.py), not in a result backend, which doesn't know Redis Cluster.
         "task_ignore_result": True,
         "task_serializer": "json",

@@ -124,8 +124,10 @@ class ModelClient:
             except Busy as error:
                 if time.monotonic() + pause > deadline:
                     raise Unavailable(str(error)) from error
+            call.paused = True
             time.sleep(pause)
             call.check()
+            call.paused = False
             pause = min(2 * pause, LONGEST_PAUSE_SECONDS)
 
     def _answer(self, stack: contextlib.ExitStack, path: str, body: Mapping[str, Any]) -> httpx.Response:
