@@ -47,12 +47,12 @@
       - "{{ {'role': 'autoscaler', 'part': 'retire'} | combine(__nodes) }}"
       - "{{ {'role': 'swarm', 'part': 'leave'} | combine(__nodes) }}"
       - "{{ {'role': 'registrar', 'part': 'retire'} | combine(__nodes) }}"
-      - "{{ {'role': 'applications', 'part': 'retire'} | combine(__nodes) }}"
-      - "{{ {'role': 'application_proxy', 'part': 'retire'} | combine(__nodes) }}"
-      - "{{ {'role': 'application_postgresql', 'part': 'retire'} | combine(__nodes) }}"
-      - {role: glusterfs, part: retire, removed: "{{ __nodes.removed }}", stay: "{{ __nodes.stay + ['volumes'] }}"}
+      - "{{ {'role': 'applications', 'part': 'leave'} | combine(__nodes) }}"
+      - "{{ {'role': 'application_proxy', 'part': 'leave'} | combine(__nodes) }}"
+      - "{{ {'role': 'application_postgresql', 'part': 'leave'} | combine(__nodes) }}"
+      - {role: glusterfs, part: leave, removed: "{{ __nodes.removed }}", stay: "{{ __nodes.stay + ['volumes'] }}"}
       - role: application_backups
-        part: retire
+        part: leave
         removed: "{{ __nodes.removed }}"
         stay: "{{ __nodes.stay + ['backup', 'postgresql', 'application_redis'] }}"
   tasks:

@@ -49,7 +49,7 @@
     - name: Stop the applications' backups on a host that has no other data of theirs
       ansible.builtin.include_role:
         name: sutazai.platform.application_backups
-        tasks_from: retire
+        tasks_from: leave
       when:
         - __scale_setup.ansible_facts is defined
         - group_names | intersect(['backup', 'application_redis']) | length == 0

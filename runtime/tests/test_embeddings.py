@@ -65,6 +65,7 @@ def test_the_api_describes_itself():
         "/v1/embeddings",
         "/v1/completions",
         "/v1/responses",
+        "/v1/messages",
         "/v1/models",
         "/v1/models/{model}",
         "/v1/memory/passages",

@@ -33,7 +33,8 @@ def platform_of(directory, groups):
     for role in ("registrar", "agent", "runtime", "celery", "autoscaler", "flower", "application_backups"):
         made.write(f"roles/{role}/tasks/verify.yml", [])
     for role in ("registrar", "celery", "autoscaler", "flower", *APPLICATION_ROLES):
-        made.write(f"roles/{role}/tasks/retire.yml", [made.note(f"retire {role} {{{{ inventory_hostname }}}}")])
+        part = "leave" if role in APPLICATION_ROLES else "retire"
+        made.write(f"roles/{role}/tasks/{part}.yml", [made.note(f"retire {role} {{{{ inventory_hostname }}}}")])
     made.write("roles/docker/vars/main.yml", {"__docker_service": {"restart_needed": False}})
     made.write("roles/celery/vars/main.yml", {"__celery_service": {"restart_needed": False}})
     return made

@@ -93,7 +93,7 @@ argument_specs:
         description: Whether to continue if the current data cannot be saved.
         type: bool
         default: false
-  retire:
+  leave:
     short_description: Stop this host's backups permanently, and delete their password. A repository is kept
     options:
       application_backups_directory: *application_backups_directory

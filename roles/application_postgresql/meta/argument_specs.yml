@@ -65,6 +65,6 @@ argument_specs:
   drain:
     short_description: Stop the applications' PgBouncers on this host
     options: *options
-  retire:
+  leave:
     short_description: Remove the applications' PgBouncers and their passwords from this host
     options: {}

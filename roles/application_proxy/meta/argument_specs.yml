@@ -94,6 +94,6 @@ argument_specs:
         description: Default queue type by application name, V(quorum) or V(classic). Applications that are not listed get quorum queues.
         type: dict
         default: {}
-  retire:
+  leave:
     short_description: Stop the proxy permanently, and delete its passwords
     options: {}

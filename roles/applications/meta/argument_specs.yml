@@ -93,7 +93,7 @@ argument_specs:
       applications_wait_seconds: *wait_seconds
       applications_check_consul: *check_consul
       applications_consul_token: *consul_token
-  retire:
+  leave:
     short_description: Delete the copies of mounted files from a host that has left the Swarm
     options:
       applications_plan: *plan

@@ -71,6 +71,6 @@ argument_specs:
   verify:
     short_description: Verify that the mount works and all copies are complete
     options: *options
-  retire:
+  leave:
     short_description: Unmount the volume permanently on a client that has left the Swarm
     options: {}

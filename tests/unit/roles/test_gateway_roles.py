@@ -94,14 +94,14 @@ def test_envoys_unit():
     settings = settings_of(unit)
     command = settings["ExecStart"]
     assert command.startswith("/usr/local/bin/envoy-gateway -c /etc/envoy-gateway/bootstrap.json --log-level info")
-    assert "--drain-time-s 30\n" in unit
+    assert "--drain-strategy immediate --drain-time-s 900\n" in unit
     assert "--concurrency" not in unit
     assert settings["CapabilityBoundingSet"] == ""
     assert "MemoryMax" not in settings
     assert settings["Restart"] == "always"
     # It drops nothing that has begun, and systemd waits for that.
-    assert settings["ExecStop"] == "/usr/local/lib/sutazai/envoy-gateway-drain 9901 5 30"
-    assert int(settings["TimeoutStopSec"]) > 30
+    assert settings["ExecStop"] == "/usr/local/lib/sutazai/envoy-gateway-drain 9901 5 900"
+    assert int(settings["TimeoutStopSec"]) > 900
     more = Role(
         "envoy_gateway", envoy_gateway_port=443, envoy_gateway_concurrency=2, envoy_gateway_memory_max_bytes=1024
     ).file("envoy-gateway.service.j2")

@@ -3,11 +3,13 @@ groups:
     rules:
       - record: job:sutazai_model_requests:increase5m
         expr: >-
-          sum by (job) (increase(sutazai_agent_request_seconds_count{method="POST",route=~"/v1/(tasks|chat/completions|completions|responses|messages|embeddings)"}[5m]))
+          sum by (job) (
+            increase(sutazai_agent_request_seconds_count{method="POST",route=~"/v1/(tasks|chat/completions|completions|responses|messages|embeddings)"}[5m]))
       # The role replaces the bucket with prometheus_latency_objective_seconds.
       - record: job:sutazai_model_requests_slow:increase5m
         expr: >-
-          sum by (job) (increase(sutazai_agent_request_seconds_count{method="POST",route=~"/v1/(tasks|chat/completions|completions|responses|messages|embeddings)"}[5m])
+          sum by (job) (
+            increase(sutazai_agent_request_seconds_count{method="POST",route=~"/v1/(tasks|chat/completions|completions|responses|messages|embeddings)"}[5m])
           - ignoring (le) increase(sutazai_agent_request_seconds_bucket{le="120.0",method="POST"}[5m]))
       - record: job:sutazai_model_requests_slow_per_request:ratio_rate30m
         expr: sum_over_time(job:sutazai_model_requests_slow:increase5m[30m]) / sum_over_time(job:sutazai_model_requests:increase5m[30m])
