@@ -208,7 +208,7 @@ def test_the_way_through_the_queue(topology, broker_settings, redis_settings, tm
         http = running.http
         for wrong in ("{", '{"tenant_id": 1, "prompt": "x"}', '{"tenant_id": -1, "agent_id": "a", "prompt": "x"}'):
             assert 400 <= http.post("/v1/tasks", content=wrong).status_code < 500
-        assert http.post("/v1/tasks", content=b"x" * 2_000_000).status_code == 413
+        assert http.post("/v1/tasks", content=b"x" * 11_000_000).status_code == 413
         assert waiting() == 0, "nothing of it was enqueued"
 
         task_id = str(uuid.uuid4())

@@ -170,9 +170,10 @@ def test_agents_are_reached_by_grpc_at_the_ports_that_consul_names(member, platf
         ("tenant_id=42", 400, "not valid JSON"),
         (json.dumps({**TASK, "tenant_id": -1}), 422, "tenant_id"),
         (json.dumps({"tenant_id": 42, "prompt": "Why?"}), 422, "agent_id"),
-        (json.dumps({**TASK, "prompt": "x" * 1_100_000}), 413, "bytes"),
+        (json.dumps({**TASK, "prompt": "x" * 1_100_000}), 422, "characters"),
+        (json.dumps({**TASK, "prompt": [0] * 50_000}), 413, "JSON values"),
     ],
-    ids=["not JSON", "negative tenant", "no agent", "too large"],
+    ids=["not JSON", "negative tenant", "no agent", "too long", "too large"],
 )
 def test_what_is_wrong_is_refused_and_says_why(ask, body, status, said):
     got, problem = ask("/v1/tasks", body)
