@@ -108,7 +108,8 @@ def test_results_beyond_the_budget_are_read_and_repeated_from_the_history(
         )
 
         def vectors():
-            return [key for key in state.client.scan_iter("task:*:answer") if "vectors" in state.client.get(key)]
+            keys = state.client.scan_iter("task:*:answer", _type="string")
+            return [key for key in keys if "vectors" in (state.client.get(key) or "")]
 
         before, listed = set(vectors()), state.client.zrange("tenant:{all}:results", 0, -1)
         assert running.http.post("/v1/embeddings", json={"input": "a"}).is_success

@@ -94,7 +94,7 @@ policy = {"parallelism": 2, "delay_seconds": 10.0, "failure_action": "rollback",
 settings = {
     "replicas": 17, "constraints": ["node.labels.sutazai.agents == true"], "max_replicas_per_node": 0,
     "limits": {"cpus": 2.0, "memory_bytes": 4 << 30}, "reservations": {"cpus": 1.0, "memory_bytes": 2 << 30},
-    "stop_grace_seconds": 75.0, "process_limit": 512,
+    "stop_grace_seconds": 915.0, "process_limit": 512,
     "restart_policy": {"condition": "any", "delay_seconds": 5.0, "max_attempts": 0, "window_seconds": 120.0},
     "update": policy, "rollback": {**policy, "delay_seconds": 0.0},
 }

@@ -480,6 +480,7 @@ def routes(site: Site) -> dict:
     block = next(block for block in re.findall(r"```yaml\n(.*?)```", text, re.DOTALL) if "gateway_routes" in block)
     table = yaml.safe_load(block)["gateway_routes"]
     table["upstreams"][0]["hosts"] = [{"address": "127.0.0.1", "port": fabio.port} for fabio in site.fabios.values()]
+    table["services"][0]["idle_timeout_seconds"] = 930
     return table
 
 

@@ -46,7 +46,10 @@ agent_verify_seconds: 60
 agent_execution: queue
 agent_deadline_seconds: "{{ platform_model_deadline_seconds | default(900) | int }}"
 agent_lame_duck_seconds: 5
-agent_drain_seconds: "{{ [agent_deadline_seconds | int, __agent_longest_drain_seconds | int] | min }}"
+# An exported inventory sets agent_stop_grace_seconds, but not agent_drain_seconds. hostvars has no role defaults.
+agent_drain_seconds: >-
+  {{ [agent_deadline_seconds | int,
+      [60, hostvars[inventory_hostname].agent_stop_grace_seconds | default(2 ** 31) | int - agent_lame_duck_seconds | int - 10] | max] | min }}
 agent_stop_grace_seconds: "{{ agent_lame_duck_seconds | int + agent_drain_seconds | int + 10 }}"
 # Fabio prefers the longest prefix. Without the long ones, new agents would get no requests while an old agent has these tags.
 agent_tags:

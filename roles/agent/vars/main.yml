@@ -9,9 +9,6 @@ __agent_image_built: "{{ not agent_image_artifact_sha256 and not agent_image_art
 __agent_archive: /opt/sutazai/sutazai-agent/current.tar
 # An update that starts first needs room for what it starts.
 __agent_extra: "{{ agent_update_parallelism | int if agent_update_order == 'start-first' else 0 }}"
-# An exported inventory sets agent_stop_grace_seconds, but not agent_drain_seconds. hostvars has no role defaults.
-__agent_longest_drain_seconds: >-
-  {{ [60, hostvars[inventory_hostname].agent_stop_grace_seconds | default(2 ** 31) | int - agent_lame_duck_seconds | int - 10] | max }}
 __agent_keep: "{{ -1 if agent_autoscaled | bool else agent_replicas | int }}"
 __agent_demand:
   replicas: "{{ __agent_keep | int }}"
