@@ -78,6 +78,7 @@ ENDPOINTS = [
     Endpoint("POST", "/v1/chat/completions", (200, "Hello"), CHAT),
     Endpoint("POST", "/v1/chat/completions", (200, "data: [DONE]"), {**CHAT, "stream": True}),
     Endpoint("POST", "/v1/responses", (200, "Hello"), {"input": "Hello"}),
+    Endpoint("POST", "/v1/messages", (200, "Hello"), {**CHAT, "max_tokens": 10}),
     Endpoint("POST", "/v1/completions", (200, "Hello"), {"prompt": "Hello"}),
     Endpoint("POST", "/v1/embeddings", (200, '"embedding"'), {"model": "default", "input": "Hello"}),
     Endpoint("POST", "/v1/memory/passages", NO_MEMORY, {**OWNER, "passages": [{"text": "Hello"}]}),

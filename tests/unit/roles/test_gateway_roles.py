@@ -105,7 +105,7 @@ def test_envoys_unit():
     more = Role(
         "envoy_gateway", envoy_gateway_port=443, envoy_gateway_concurrency=2, envoy_gateway_memory_max_bytes=1024
     ).file("envoy-gateway.service.j2")
-    assert "--drain-time-s 30 --concurrency 2\n" in more
+    assert "--drain-time-s 900 --concurrency 2\n" in more
     assert settings_of(more)["AmbientCapabilities"] == "CAP_NET_BIND_SERVICE"
     assert settings_of(more)["MemoryMax"] == "1024"
 
