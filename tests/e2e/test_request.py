@@ -21,16 +21,6 @@ def is_response(output: str) -> bool:
     return "Paris" in output or output == TASK["prompt"]
 
 
-def text_of(body: str) -> str:
-    """For the shell. A long one of equal letters is written shorter: an argument has its limits."""
-    begin, letters, end = body.partition("x" * 1000)
-    if not letters:
-        return shlex.quote(body)
-    rest = end.lstrip("x")
-    count = len(letters) + len(end) - len(rest)
-    return f'{shlex.quote(begin)}"$(head -c {count} /dev/zero | tr "\\0" x)"{shlex.quote(rest)}'
-
-
 @pytest.fixture
 def ask(platform):
     """Asks as a client does; the status and the body. `ask.trace` is the answer's trace."""
@@ -49,7 +39,7 @@ def ask(platform):
             command += ["--data-binary", "@-"]
         request = shlex.join([*command, f"https://{address}{path}"])
         login = ' --header "Authorization: Bearer $key"' if key else ""
-        lines = client.run(f"read -r key; printf %s {text_of(body or '')} | {request}{login}", f"{key}\n")
+        lines = client.run(f"read -r key; {request}{login}", f"{key}\n{body or ''}")
         text, _, end = lines.rpartition("\n")
         status, ask.trace = end.split(" ")
         return int(status), {"text": text} if status == "401" else json.loads(text)
