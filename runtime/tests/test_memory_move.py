@@ -8,13 +8,15 @@ import itertools
 import threading
 import uuid
 from concurrent.futures import ThreadPoolExecutor
+from unittest.mock import Mock
 
+import httpx
 import pytest
 from servers_here import wait_for
 from test_memory_postgresql import ids, store
 
 from sutazai_runtime.clients.erasure.memory import memory_eraser
-from sutazai_runtime.clients.memory.chroma import AWAITING_RESTORE, READ_ATTEMPTS, Collection, Server
+from sutazai_runtime.clients.memory.chroma import AWAITING_RESTORE, READ_ATTEMPTS, Collection, Gone, Server
 from sutazai_runtime.clients.memory.database import Database
 from sutazai_runtime.clients.memory.passages import memory_of
 from sutazai_runtime.core.errors import Refused, Unavailable
@@ -136,6 +138,14 @@ def test_agents_read_their_own_writes_throughout_the_move(empty_memory, kind, tm
         assert {owner: set(ids(platform.after, owner[1], tenant=owner[0])) for owner in expected} == expected
         assert len(ids(platform.after, "idle", limit=ALL, tenant=3)) == 250
         assert platform.collections() == []
+
+
+@pytest.mark.parametrize(("second", "error"), [(404, Gone), (412, Refused)], ids=["deleted", "damaged"])
+def test_a_collection_without_segments_is_requested_again(second, error):
+    statuses = iter((412, second))
+    transport = httpx.MockTransport(lambda _request: httpx.Response(next(statuses), text="Missing metadata segment"))
+    with httpx.Client(transport=transport) as client, pytest.raises(error):
+        Server("memory-0", "http://shard", Mock(current=lambda: client), 0).ask("GET", "/id/count")
 
 
 def test_a_page_with_missing_vectors_is_read_again_and_never_copied(platform, monkeypatch):

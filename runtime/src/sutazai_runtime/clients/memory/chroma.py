@@ -23,6 +23,8 @@ PAUSE_SECONDS = 0.25
 READ_ATTEMPTS = 5
 # What HAProxy says in front of a server that is away.
 AWAY = (502, 503, 504)
+# Chroma reads a collection and then its segments. A deletion between the two gives this status.
+NO_SEGMENTS = 412
 # The role chroma creates this collection on a shard that has lost its data. A complete restore deletes it.
 AWAITING_RESTORE = "sutazai.awaiting-restore"
 
@@ -48,13 +50,16 @@ class Server:
         self._client, self._patience_seconds = client, patience_seconds
 
     def ask(self, method: str, path: str = "", body: Any = None) -> Any:
-        until = time.monotonic() + self._patience_seconds
+        until, is_repeat = time.monotonic() + self._patience_seconds, False
         while True:
             try:
                 answer = self._client.current().request(
                     method, self._url + path, json=body, headers=dict(tracing.passed_on())
                 )
                 problem = str(answer.status_code)
+                if answer.status_code == NO_SEGMENTS and not is_repeat:
+                    is_repeat = True  # a deleted collection now gives 404, and a damaged one the same error
+                    continue
                 if answer.status_code not in AWAY:
                     return self._read(answer)
             except (httpx.TransportError, OSError) as error:
