@@ -65,6 +65,20 @@ def test_200_callers_stay_within_a_budget_while_the_master_fails(tmp_path):
     assert {ticket.id for ticket in admitted} <= set(kept)
 
 
+@pytest.mark.parametrize(("submissions", "spent"), [(1, "0"), (2, "10")])
+def test_a_rejected_submission_is_refunded_unless_another_one_shares_its_tokens(tmp_path, submissions, spent):
+    async def run(state):
+        redis, gate = admission(lambda: state, token_budget=10)
+        tickets = [await gate.admit("billing", TASK, "task") for _ in range(submissions)]
+        await gate.withdraw(tickets[0])
+        await redis.close()
+        return budgets.budget_key("billing", tickets[0].origin.period)
+
+    with running(tmp_path, 3) as (_servers, settings):
+        state = State(connect(settings))
+        assert state.client.hget(asyncio.run(run(state)), "spent") == spent
+
+
 def test_in_a_cluster_one_of_two_replicas_is_not_enough():
     client = MagicMock(**{"keyslot.return_value": 0, "nodes_manager.slots_cache": [["master", "first", "second"]]})
     client.get_redis_connection().pipeline().__enter__().execute.return_value = (budgets.RESERVED, 1)

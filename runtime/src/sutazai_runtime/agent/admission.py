@@ -59,8 +59,8 @@ class Ticket:
 
     #: None for a task that needs no model.
     origin: Origin | None = None
-    #: The limit of each sorted set in which the task has a lease.
-    leases: dict[str, int] = field(default_factory=dict)
+    #: The member and the limit of each sorted set in which the task has a lease.
+    leases: dict[str, tuple[str, int]] = field(default_factory=dict)
     id: str = field(default_factory=lambda: uuid.uuid4().hex)
 
 
@@ -77,21 +77,25 @@ class Admission:
         self._stopped: Collection[str] = ()
         self._stopped_until = 0.0
 
-    async def admit(self, consumer: str, request: TaskRequest) -> Ticket:
-        """Raises Problem, and then holds nothing."""
+    async def admit(self, consumer: str, request: TaskRequest, shared_id: str = "") -> Ticket:
+        """Raises Problem, and then holds nothing.
+
+        Submissions with the same `shared_id` count once toward the consumer's limits. Each counts toward the tenant's, because each is queued.
+        """
         ticket, model = Ticket(), self._consumers.model_of(request)
         limits = self._consumers.limits_of(consumer) if model else None
         if model:
             self._consumers.require(consumer, model)
-            ticket.origin = Origin(consumer, model.name, reservation=ticket.id if limits else "")
+            ticket.origin = Origin(consumer, model.name, reservation=(shared_id or ticket.id) if limits else "")
             await self._require_running(ticket.origin)
         try:
             if self._tenant_limit and not request.in_order:
                 tenant = request.tenant_id
-                await self._acquire(ticket, f"the tenant {tenant}", leases_of(tenant), self._tenant_limit)
+                await self._acquire(ticket, f"the tenant {tenant}", leases_of(tenant), ticket.id, self._tenant_limit)
             if limits and limits.max_concurrent_requests is not None:
                 name, key = f"the API consumer {consumer}", budgets.unfinished_key(consumer)
-                if not await self._acquire(ticket, name, key, limits.max_concurrent_requests, durable=True):
+                lease, limit = shared_id or ticket.id, limits.max_concurrent_requests
+                if not await self._acquire(ticket, name, key, lease, limit, durable=True):
                     raise cannot_check(consumer)
             if model and limits and limits.token_budget is not None:
                 await self._reserve(ticket, limits, token_bound(request, model))
@@ -101,18 +105,18 @@ class Admission:
         return ticket
 
     async def renew(self, ticket: Ticket) -> None:
-        for key, limit in ticket.leases.items():
-            await self._redis.run("EVAL", _LEASE, 1, key, ticket.id, LEASE_SECONDS, limit)
+        for key, (lease, limit) in ticket.leases.items():
+            await self._redis.run("EVAL", _LEASE, 1, key, lease, LEASE_SECONDS, limit)
 
     async def release(self, ticket: Ticket) -> None:
-        for key in ticket.leases:
-            await self._redis.run("ZREM", key, ticket.id)  # if a failover loses this, the lease expires
+        for key, (lease, _limit) in ticket.leases.items():
+            await self._redis.run("ZREM", key, lease)  # if a failover loses this, the lease expires
 
     async def withdraw(self, ticket: Ticket) -> None:
         """For a task that was not queued."""
         await self.release(ticket)
         if ticket.origin and ticket.origin.period:
-            await self._redis.retry(*budgets.settle_command(ticket.origin, 0))
+            await self._redis.retry(*budgets.withdraw_command(ticket.origin, ticket.origin.reservation != ticket.id))
 
     async def _require_running(self, origin: Origin) -> None:
         if time.monotonic() > self._stopped_until:
@@ -124,10 +128,12 @@ class Admission:
         except Stopped as error:
             raise client_problem(error) from None
 
-    async def _acquire(self, ticket: Ticket, name: str, key: str, limit: int, durable: bool = False) -> bool:
+    async def _acquire(
+        self, ticket: Ticket, name: str, key: str, lease: str, limit: int, durable: bool = False
+    ) -> bool:
         """Returns whether Redis has confirmed the lease."""
-        ticket.leases[key] = limit
-        granted = await self._redis.run("EVAL", _LEASE, 1, key, ticket.id, LEASE_SECONDS, limit, durable=durable)
+        ticket.leases[key] = lease, limit
+        granted = await self._redis.run("EVAL", _LEASE, 1, key, lease, LEASE_SECONDS, limit, durable=durable)
         if granted == 0:
             del ticket.leases[key]
             detail = f"{name} is at its limit of {limit} unfinished requests. Retry later"

@@ -60,7 +60,8 @@ class ControlledService(QueueService):
 
     async def submit(self, task_id: str, request: TaskRequest, awaited: bool = True) -> None:
         cancellable = isinstance(request, ChatRequest) and await self._may_cancel()
-        ticket = await self._admission.admit(current_consumer(), request)
+        # The copies of a cancellable chat end together with it, so they can share its reservation.
+        ticket = await self._admission.admit(current_consumer(), request, task_id if cancellable else "")
         origin = ticket.origin
         if origin and isinstance(request, ChatRequest):
             origin = replace(origin, resume_seconds=self._resume_seconds if cancellable else 0, parts=True)

@@ -20,7 +20,9 @@ FREE_FAILURES = ("InvalidRequest", "TooLong", "Refused", "Unavailable")
 
 # Arguments: the reservation, its tokens, the budget, seconds to live. Returns -1 if the tokens are reserved, otherwise what is left.
 _RESERVE = """
-if not redis.call('HGET', KEYS[1], ARGV[1]) then
+if redis.call('HGET', KEYS[1], ARGV[1]) then
+  redis.call('HSET', KEYS[1], ARGV[1] .. ' joined', 1)
+else
   local left = ARGV[3] - (redis.call('HGET', KEYS[1], 'spent') or 0)
   if tonumber(ARGV[2]) > left then return math.max(left, 0) end
   redis.call('HINCRBY', KEYS[1], 'spent', ARGV[2])
@@ -30,12 +32,12 @@ redis.call('EXPIRE', KEYS[1], ARGV[4])
 return -1
 """
 RESERVED = -1
-# Arguments: the reservation, and the used tokens or nothing if they are unknown.
+# Arguments: the reservation, the used tokens or nothing if they are unknown, and optionally a flag to keep a reservation that was joined.
 _SETTLE = """
-local reserved = redis.call('HGET', KEYS[1], ARGV[1])
-if not reserved then return 0 end
+local reserved, joined = redis.call('HGET', KEYS[1], ARGV[1]), ARGV[1] .. ' joined'
+if not reserved or (ARGV[3] and redis.call('HGET', KEYS[1], joined)) then return 0 end
 if ARGV[2] ~= '' then redis.call('HINCRBY', KEYS[1], 'spent', ARGV[2] - reserved) end
-return redis.call('HDEL', KEYS[1], ARGV[1])
+return redis.call('HDEL', KEYS[1], ARGV[1], joined)
 """
 
 
@@ -56,6 +58,11 @@ def settle_command(origin: Origin, tokens: int | None) -> list[Any]:
     """With None, the whole reservation is spent."""
     key = budget_key(origin.consumer, origin.period)
     return ["EVAL", _SETTLE, 1, key, origin.reservation, "" if tokens is None else tokens]
+
+
+def withdraw_command(origin: Origin, is_shared: bool) -> list[Any]:
+    """For a task that was not queued. A shared reservation stays if another submission uses it."""
+    return [*settle_command(origin, 0), *(["shared"] if is_shared else [])]
 
 
 def unfinished_key(consumer: str) -> str:
