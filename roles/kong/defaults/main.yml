@@ -17,7 +17,7 @@ kong_tls_group: "{{ platform_tls_group | default('sutazai-tls') }}"
 kong_tls_reload_directory: "{{ platform_tls_directory | default('/etc/sutazai/pki') }}/reload.d"
 kong_trusted_addresses: "{{ groups['load_balancers'] | default([]) | map('extract', hostvars, 'platform_address') | list }}"
 kong_keepalive_seconds: 4
-kong_drain_seconds: 30
+kong_drain_seconds: "{{ platform_model_deadline_seconds | default(900) | int }}"
 kong_traces_url: ""
 kong_traces_user: agents
 kong_traces_password: ""

@@ -89,7 +89,7 @@ argument_specs:
       kong_drain_seconds:
         description: Grace period for in-flight requests when Kong stops or replaces its worker processes, in seconds.
         type: int
-        default: 30
+        default: "{{ platform_model_deadline_seconds | default(900) | int }}"
       kong_traces_url:
         description: >-
           OTLP/HTTP endpoint for traces, such as C(http://127.0.0.1:4318/v1/traces). To use the platform's collectors (group C(tracing)), leave this

@@ -122,7 +122,7 @@ def test_kongs_configuration():
     assert conf["ssl_cert_key"] == "/etc/sutazai/pki/host.key"
     assert conf["lua_ssl_trusted_certificate"] == "system,/etc/sutazai/pki/ca.crt"
     assert conf["tracing_instrumentations"] == "off"
-    assert conf["nginx_main_worker_shutdown_timeout"] == "30s"
+    assert conf["nginx_main_worker_shutdown_timeout"] == "900s"
     # The journal is a socket, which can't be opened by a name.
     assert not [value for value in conf.values() if value.startswith("/dev/")]
     assert conf["proxy_error_log"] == conf["admin_error_log"] == conf["status_error_log"] == "stderr"
@@ -205,7 +205,7 @@ def test_kongs_routes_and_unit():
     assert [service["name"] for service in declared["services"]] == ["admin", "agents"]
     assert role.value("kong_package_file") == "kong_3.9.1_amd64.deb"
     unit = settings_of(role.file("unit.conf.j2"))
-    assert (unit["User"], unit["TimeoutStopSec"]) == ("kong", "40")
+    assert (unit["User"], unit["TimeoutStopSec"]) == ("kong", "910")
     assert "AmbientCapabilities" not in unit
     # Requests end before it does: the package's command returns at once, and what follows it would cut them off.
     assert (unit["ExecStop"], unit["KillSignal"], unit["KillMode"]) == ("", "SIGQUIT", "mixed")
