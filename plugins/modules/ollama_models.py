@@ -119,6 +119,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.sutazai.platform.plugins.module_utils.bundle.artifact import sha256_of
 from ansible_collections.sutazai.platform.plugins.module_utils.common import durable
 from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import send
+from ansible_collections.sutazai.platform.plugins.module_utils.ollama import gpus
 from ansible_collections.sutazai.platform.plugins.module_utils.ollama import models as lib
 
 
@@ -233,7 +234,8 @@ def main() -> None:
             if each["name"] in made and not module.check_mode:
                 doing = each["name"]
                 files = parts(each)
-                if problem := lib.too_large(doing, sum(map(os.path.getsize, files.values())), memory_bytes()):
+                memory = memory_bytes() + sum(gpu.vram_bytes for gpu in gpus.of_host(module))
+                if problem := lib.too_large(doing, sum(map(os.path.getsize, files.values())), memory):
                     module.fail_json(msg=problem)
                 checksums = {name: offer(path, given["directory"]) for name, path in files.items()}
                 server.ask("/api/create", lib.request(each, checksums))

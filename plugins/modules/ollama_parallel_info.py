@@ -66,6 +66,11 @@ generating_models:
   returned: always
   type: list
   elements: str
+loaded_models:
+  description: Names of the models that are loaded, in the order of O(models).
+  returned: always
+  type: list
+  elements: str
 """
 
 from ansible.module_utils.basic import AnsibleModule
@@ -99,9 +104,10 @@ def main() -> None:
         supports_check_mode=True,
     )
     given = module.params
-    models = []
+    models, running = [], set()
     try:
         models = installed(given["url"], given["models"], given["context_length"])
+        running = {model["name"] for model in api.read(f"{given['url']}/api/ps").get("models") or []}
     except (OSError, ValueError) as error:
         if not module.check_mode:
             module.fail_json(msg=f"Ollama does not respond at {given['url']}: {error}. Check `journalctl -u ollama`.")
@@ -115,7 +121,12 @@ def main() -> None:
     )
     parallel, reason = sizing.parallel(models, memory, given["maximum"]) if models else (1, "No model is installed.")
     generating = [model.name for model in models if model.generates]
-    module.exit_json(changed=False, parallel=parallel, reason=reason, generating_models=generating)
+    loaded = [model.name for model in models if full_name(model.name) in running]
+    if warning := sizing.shortfall(models, memory):
+        module.warn(warning)
+    module.exit_json(
+        changed=False, parallel=parallel, reason=reason, generating_models=generating, loaded_models=loaded
+    )
 
 
 if __name__ == "__main__":

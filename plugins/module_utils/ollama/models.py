@@ -52,7 +52,7 @@ def request(model: Mapping[str, Any], checksums: Mapping[str, str]) -> dict[str,
 
 
 def too_large(name: str, file_bytes: int, memory_bytes: int) -> str:
-    """Why it can't run there; "" when it can."""
+    """The error if the model cannot run in this much RAM and GPU memory. Otherwise empty."""
     if file_bytes <= memory_bytes * SHARE_OF_MEMORY:
         return ""
     return (

@@ -102,3 +102,14 @@ def parallel(models: Sequence[Model], memory_bytes: int, maximum: int) -> tuple[
     slot = sum(model.slot_bytes for model in generating)
     reason = f"The models need {fixed // MIB} MiB plus {slot // MIB} MiB per slot, of {memory_bytes // MIB} MiB."
     return max(1, min(maximum, (memory_bytes - fixed) // slot)), reason
+
+
+def shortfall(models: Sequence[Model], memory_bytes: int) -> str:
+    """A warning if the models do not fit together even with one slot. Otherwise empty."""
+    needed = sum(model.fixed_bytes + model.slot_bytes for model in models)
+    if needed <= memory_bytes or not memory_bytes:
+        return ""
+    return (
+        f"The models need {needed // MIB} MiB with one slot, but have {memory_bytes // MIB} MiB. Ollama may unload one model for "
+        "another, or run a part on the CPU. Put the models on different hosts (docs/run/models.md#several-models), or use smaller ones."
+    )

@@ -28,6 +28,10 @@ argument_specs:
             description: Whether the rule matches only the path itself.
             type: bool
             default: false
+          model:
+            description: If set, the rule matches only requests whose header C(X-Sutazai-Model) has this name, percent-encoded.
+            type: str
+            default: ""
           port:
             description: Port of the backend server on C(127.0.0.1).
             type: int

@@ -4,7 +4,7 @@ argument_specs:
     short_description: Install an Ollama model server
     description:
       - >-
-        Installs an Ollama model server. All hosts of the group serve the same models. Workers connect to C(https://ollama.service.consul:11435) with
+        Installs an Ollama model server. Workers connect to C(https://ollama.service.consul:11435) with
         their host certificate, and fail over to another host if one is busy or down.
       - Ollama has no authentication and an unbounded queue, so it listens only on C(127.0.0.1). An authenticating proxy (the C(guard) role) admits
         only platform hosts, allows only the API calls needed for inference, and limits concurrency to O(main:ollama_parallel).
@@ -65,7 +65,7 @@ argument_specs:
       ollama_models:
         description: >-
           Models to install. Each model is either one GGUF file (O(ollama_models[].file)) or a set of files from a model hub
-          (O(ollama_models[].files)). Health checks use the first model that generates text. Removing an entry does not delete the model from the host.
+          (O(ollama_models[].files)). Hosts can have different models. Removing an entry does not delete the model from the host.
         type: list
         elements: dict
         required: true
@@ -131,6 +131,10 @@ argument_specs:
             description: What the platform's API offers the model for. The default is V(embedding) for C(celery_embedding_model), and V(chat) for other models.
             type: str
             choices: [chat, embedding]
+          fallback:
+            description: Chat model that gets the request if none of this model's hosts works.
+            type: str
+            default: ""
           images:
             description: Whether the platform's API accepts images for this model.
             type: bool
@@ -150,7 +154,7 @@ argument_specs:
         default: [agents]
       ollama_parallel:
         description: >-
-          Number of responses that the host generates concurrently (slots). Each slot needs memory for its own context. With V(0), the role uses the
+          Number of responses that each model generates concurrently (slots). Each slot needs memory for its own context. With V(0), the role uses the
           largest number for which all models fit into GPU memory, or into O(main:ollama_memory_percent) on a host without a GPU.
         type: int
         default: 0

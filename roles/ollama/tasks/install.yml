@@ -62,8 +62,11 @@
   loop: "{{ __ollama_host_files.found_paths | select('match', '/dev/') | list }}"
   register: __ollama_devices
 
-- name: Write the Ollama systemd unit
+- name: Write the systemd units of Ollama and its watchdog
   sutazai.platform.files:
     files:
       - {path: "{{ ollama_data_directory }}", state: directory, owner: "{{ __ollama_user }}", group: "{{ __ollama_user }}", mode: "0750"}
       - {path: "{{ __ollama_unit }}", content: "{{ lookup('sutazai.platform.template', 'ollama.service.j2') }}"}
+      - {path: "{{ __ollama_watchdog | dirname }}", state: directory, mode: "0755"}
+      - {path: "{{ __ollama_watchdog }}", content: "{{ lookup('ansible.builtin.file', 'ollama-watchdog', rstrip=false) }}"}
+      - {path: "{{ __ollama_watchdog_unit }}", content: "{{ lookup('sutazai.platform.template', 'ollama-watchdog.service.j2') }}"}

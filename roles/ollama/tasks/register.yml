@@ -15,11 +15,23 @@
     guard_queue_seconds: "{{ ollama_queue_seconds }}"
     guard_rules: "{{ __ollama_rules }}"
 
-# The check loads its model. With the running server's number of slots, a new model may not fit, and all hosts would fail at once.
-- name: Postpone the health check until a pending restart
-  ansible.builtin.set_fact:
-    __ollama_check_postponed: "{{ __ollama_service.restart_needed | default(false) }}"
-
-- name: Register Ollama with its health check
-  ansible.builtin.include_tasks: health_check.yml
-  when: not __ollama_check_postponed
+- name: Register Ollama in Consul
+  ansible.builtin.include_role:
+    name: sutazai.platform.consul_service
+  vars:
+    consul_service_name: "{{ ollama_service }}"
+    consul_service_port: "{{ ollama_port }}"
+    consul_service_meta: {metrics_port: "{{ ollama_port | string }}", metrics_path: /guard/metrics}
+    consul_service_checks:
+      # A prompt could load or unload a model. ollama-watchdog checks the models' processes.
+      - name: Ollama responds
+        http: "http://127.0.0.1:{{ __ollama_local_port }}/api/version"
+        interval: 10s
+        timeout: 10s
+      - name: It can be reached
+        tcp: "{{ __ollama_host }}:{{ ollama_port }}"
+        tcp_use_tls: true
+        tls_skip_verify: true
+        interval: 10s
+        timeout: 2s
+  when: ollama_register_service

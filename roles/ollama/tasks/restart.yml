@@ -7,9 +7,5 @@
     name: "{{ item }}"
   loop: [ollama, "{{ __ollama_guard }}"]
 
-- name: Register Ollama with its new health check
-  ansible.builtin.include_tasks: health_check.yml
-  when: __ollama_check_postponed | default(false)
-
 - name: Wait until the model responds
   ansible.builtin.include_tasks: verify.yml

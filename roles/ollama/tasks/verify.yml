@@ -23,6 +23,7 @@
       until: __ollama_answer.json.done | default(false) or __ollama_answer.json.embeddings is defined
       retries: 5
       delay: 2
+      when: __ollama_probe_models | length > 0
 
     - name: Check that Ollama rejects requests without a client certificate
       ansible.builtin.uri:
@@ -70,7 +71,7 @@
         url: "http://127.0.0.1:{{ __ollama_local_port }}/api/chat"
         method: POST
         body_format: json
-        body: {model: "{{ item }}", messages: "{{ __ollama_test_messages }}", stream: false, _debug_render_only: true, options: {num_predict: 1}}
+        body: {model: "{{ item }}", messages: "{{ __ollama_test_messages }}", stream: false, shift: false, _debug_render_only: true, options: {num_predict: 1}}
         status_code: [200, 400]
         use_proxy: false
         timeout: "{{ ollama_answer_seconds }}"

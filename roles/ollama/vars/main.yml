@@ -13,12 +13,16 @@ __ollama_rocm_link: /opt/sutazai/ollama-rocm/libggml-hip.so
 __ollama_parallel: "{{ ollama_parallel | int or __ollama_sizing.parallel }}"
 __ollama_restart_paths: >-
   {{ [__ollama_binary, __ollama_unit] + ([] if ollama_parallel | int else [__ollama_parallel_file]) + ([__ollama_rocm_link] if ollama_rocm else []) }}
-# The health check: one token of the first model that generates text, or else an embedding. A request takes the free slot with the longest
-# common prefix. A raw prompt shares no chat template with conversations, so the check returns to its own slot and conversations prefer others.
+__ollama_watchdog: /usr/local/lib/sutazai/ollama-watchdog
+__ollama_watchdog_unit: /etc/systemd/system/ollama-watchdog.service
+# A loaded model is preferred, and gets the workers' options, so that nothing is unloaded. status.yml sets ollama_wait_seconds to 0, and loads nothing.
+__ollama_probe_models: >-
+  {{ __ollama_sizing.generating_models | select('in', __ollama_sizing.loaded_models) | list + __ollama_sizing.loaded_models
+     + (__ollama_sizing.generating_models + ollama_models | map(attribute='name') | list if ollama_wait_seconds | int > 0 else []) }}
 __ollama_probe: >-
   {{ {'path': '/api/generate',
-      'body': {'model': __ollama_sizing.generating_models[0], 'prompt': '1', 'raw': true, 'stream': false, 'options': {'num_predict': 1} } }
-     if __ollama_sizing.generating_models else {'path': '/api/embed', 'body': {'model': ollama_models[0].name, 'input': '1'} } }}
+      'body': {'model': __ollama_probe_models[0], 'prompt': '1', 'raw': true, 'stream': false, 'shift': false, 'options': {'num_predict': 1} } }
+     if __ollama_probe_models[0] in __ollama_sizing.generating_models else {'path': '/api/embed', 'body': {'model': __ollama_probe_models[0], 'input': '1'} } }}
 __ollama_managed_environment:
   [HOME, OLLAMA_HOST, OLLAMA_MODELS, OLLAMA_NUM_PARALLEL, OLLAMA_CONTEXT_LENGTH, OLLAMA_KEEP_ALIVE, OLLAMA_NO_CLOUD, OLLAMA_NOPRUNE]
 # What needs a model, and what tells which there are. Other calls change models, which only this role does.
@@ -39,7 +43,19 @@ __ollama_application_rules:
   - {path: /, exact: true, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}"}
 __ollama_serves_applications: "{{ applications | default([], true) | length > 0 }}"
 __ollama_client_groups: "{{ (ollama_client_groups + ['swarm_managers', 'agents']) | unique if __ollama_serves_applications else ollama_client_groups }}"
-__ollama_rules: "{{ __ollama_platform_rules + (__ollama_application_rules if __ollama_serves_applications else []) }}"
+# Each model has its own slots. The first model of each kind uses the general queues.
+__ollama_model_rules: >-
+  {%- set rules = [] -%}
+  {%- set generating = __ollama_sizing.generating_models | default([]) -%}
+  {%- set embedding = ollama_models | default([]) | map(attribute='name') | reject('in', generating) | list -%}
+  {%- for names, paths in [(generating, ['/api/generate', '/api/chat']), (embedding, ['/api/embed'])] -%}
+  {%- for name, path in names[1:] | product(paths) -%}
+  {%- set _ = rules.append({'path': path, 'model': name | lower | regex_replace(':latest$', ''), 'port': __ollama_local_port, 'hosts': true,
+                            'host_groups': __ollama_client_groups, 'queued': true, 'queue_name': name | regex_replace('[^A-Za-z0-9_.:-]', '_')}) -%}
+  {%- endfor -%}
+  {%- endfor -%}
+  {{ rules }}
+__ollama_rules: "{{ __ollama_model_rules + __ollama_platform_rules + (__ollama_application_rules if __ollama_serves_applications else []) }}"
 # Each file of each model: one in the format GGUF, or several as model hubs have them, which on a mirror begin with the model's name.
 __ollama_files: >-
   {%- set found = [] -%}

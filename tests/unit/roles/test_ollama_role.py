@@ -10,13 +10,18 @@ from tests.unit.roles.role_checks import errors
 MODELS = [{"name": name, "file": f"{name}.gguf", "sha256": "1" * 64} for name in ("minilm", "assistant")]
 
 
-def role(generating: tuple[str, ...] = ("assistant",), nvidia: bool = False, **variables: object) -> Role:
+def role(
+    generating: tuple[str, ...] = ("assistant",),
+    nvidia: bool = False,
+    loaded: tuple[str, ...] = (),
+    **variables: object,
+) -> Role:
     host = {
         "group_names": ["ollama"],
         "ollama_models": MODELS,
         "__ollama_devices": {"results": []},
         "__ollama_host_files": {"found_paths": ["/usr/bin/nvidia-modprobe"] if nvidia else []},
-        "__ollama_sizing": {"parallel": 7, "generating_models": list(generating)},
+        "__ollama_sizing": {"parallel": 7, "generating_models": list(generating), "loaded_models": list(loaded)},
     }
     return Role("ollama", host, **variables)
 
@@ -33,10 +38,30 @@ def test_the_computed_number_applies_unless_the_inventory_sets_one():
     assert "OLLAMA_NUM_PARALLEL=3 " in unit(explicit) and "EnvironmentFile=" not in unit(explicit)
 
 
-def test_the_health_check_skips_embedding_models_unless_there_are_no_others():
+def test_the_test_prompt_skips_embedding_models_unless_there_are_no_others():
     chat, embedding = role().value("__ollama_probe"), role(generating=()).value("__ollama_probe")
     assert (chat["path"], chat["body"]["model"]) == ("/api/generate", "assistant")
     assert (embedding["path"], embedding["body"]["model"]) == ("/api/embed", "minilm")
+
+
+def test_the_test_prompt_prefers_a_loaded_model_and_the_status_report_loads_none():
+    probe = role(generating=("first", "assistant"), loaded=("minilm", "assistant")).value("__ollama_probe")["body"]
+    assert (probe["model"], probe["shift"]) == ("assistant", False)
+    assert role(ollama_wait_seconds=0).value("__ollama_probe_models") == []
+    assert role(ollama_wait_seconds=0, loaded=("minilm",)).value("__ollama_probe")["path"] == "/api/embed"
+
+
+def test_a_second_chat_model_has_its_own_slots_in_the_proxy():
+    rules = role(generating=("assistant", "Org/Coder:7b")).value("__ollama_rules")
+    host = {"platform_address": "127.0.0.1", "inventory_hostname": "model-1", "groups": {}}
+    guard = Role("guard", host, guard_name="ollama", guard_port=11435, guard_rules=rules)
+    text = guard.expression("{{ lookup('sutazai.platform.template', 'guard.cfg.j2') }}")
+    assert "int(2) if { path_beg /api/chat } { req.hdr(x-sutazai-model) -m str org%2Fcoder%3A7b } " in text
+    assert "use_backend queue-11434-Org_Coder:7b if { var(txn.rule) -m int 2 }" in text
+
+
+def test_all_of_many_models_can_stay_loaded():
+    assert "OLLAMA_MAX_LOADED_MODELS=4\n" in unit(role(ollama_models=MODELS * 2))
 
 
 def test_embeddings_have_their_own_queue():

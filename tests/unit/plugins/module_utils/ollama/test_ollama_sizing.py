@@ -92,3 +92,9 @@ def test_a_gpu_host_is_sized_from_its_vram(vram, allow_cpu, expected):
 def test_ollama_gets_only_its_share_of_a_shared_host():
     assert budget.memory_percent("ollama", ["ollama"], alone_percent=80) == 80
     assert 1 <= budget.memory_percent("ollama", ["ollama", "redis", "rabbitmq", "agents"], alone_percent=80) < 50
+
+
+def test_models_that_do_not_fit_together_are_reported():
+    models = [sizing.Model(name, True, False, 30 * 2**30, 2**30) for name in ("first", "second")]
+    assert "need 63488 MiB with one slot, but have 43008 MiB" in sizing.shortfall(models, 42 * 2**30)
+    assert sizing.shortfall(models[:1], 42 * 2**30) == ""
