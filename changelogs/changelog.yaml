@@ -16,8 +16,11 @@ releases:
         - The playbooks ``application_release``, ``application_rollback`` and ``application_exec`` work on one application.
         - All timeouts of a model request follow ``platform_model_deadline_seconds`` (900). A stream that makes progress continues beyond it.
         - The agents serve Anthropic's Messages API at ``/v1/messages``.
+        - Applications' requests to Ollama go through the agents, with aliases, budgets, metrics and the stop switch.
+        - Each model has its own queue, hosts and optional fallback. With ``celery_models``, a model can also have its own server.
       minor_changes:
         - Reasoning and tool arguments are streamed in order. Tool namespaces, ``top_k``, ``min_p``, ``repetition_penalty`` and ``chat_template_kwargs`` work.
+        - Ollama's health check loads no model, and a watchdog kills its hung processes. A model can be as large as the RAM and GPU memory together allow.
         - A request can have 10 MiB, which fits photos and large batches of embeddings.
         - Results take at most 40 % of Redis, and 20 % for one tenant. Older ones are read from the history.
         - Host certificates renew themselves until the CA expires. The first run issues new ones, unless ``pki_renew_automatically`` is false.

@@ -304,7 +304,7 @@ components:
         memory_mb: 64
         ports:
           - {held_by: [fabio], ports: [fabio_port],
-             purpose: requests, sources: [gateways, fabio], tls: true, auth: none (the agent checks the signed identity)}
+             purpose: requests, sources: [gateways, fabio, application_hosts], tls: true, auth: none (the agent checks the signed identity)}
           - {held_by: [fabio], ports: [fabio_ui_port]}
           - {held_by: [haproxy], ports: [fabio_consul_port, fabio_relay_port]}
         units: [fabio, sutazai-guard-fabio-consul]
@@ -610,7 +610,7 @@ components:
         ports:
           - {held_by: [haproxy], ports: [ollama_port],
              purpose: models, sources: [ollama_client_groups, application_hosts, monitoring], tls: true, auth: host certificate}
-        units: [ollama, sutazai-guard-ollama]
+        units: [ollama, ollama-watchdog, sutazai-guard-ollama]
         metrics: [ollama]
 
   - name: llama_server

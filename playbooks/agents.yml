@@ -35,6 +35,7 @@
   gather_facts: "{{ __gather_facts | default(omit) }}"
   roles:
     - role: sutazai.platform.runtime
+      when: __runtime_environment is undefined # once for each host and run
       tags: &registrar [agents, runtime, registrar]
     - role: sutazai.platform.registrar
       tags: *registrar

@@ -19,6 +19,8 @@
   ansible.builtin.import_playbook: models.yml
 - name: Deploy Chroma, Qdrant and Neo4j
   ansible.builtin.import_playbook: memory.yml
+- name: Deploy Fabio, which the applications' store proxies need
+  ansible.builtin.import_playbook: fabio.yml
 - name: Scale the Swarm and the workers
   ansible.builtin.import_playbook: scale_agents.yml
   vars: *prepared

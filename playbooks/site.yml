@@ -37,9 +37,6 @@
 - name: Deploy the image registry
   ansible.builtin.import_playbook: registry.yml
   vars: *connection
-- name: Deploy Docker Swarm and the agents
-  ansible.builtin.import_playbook: agents.yml
-  vars: *connection
 - name: Deploy the model servers
   ansible.builtin.import_playbook: models.yml
   vars: *connection
@@ -47,7 +44,14 @@
   ansible.builtin.import_playbook: memory.yml
   vars: *connection
 - name: Deploy the workers
-  ansible.builtin.import_playbook: workers.yml
+  ansible.builtin.import_playbook: parts/workers/celery.yml
+  vars: *connection
+# After the models and the workers, so that a new model and its queue are served before an agent offers the model.
+- name: Deploy Docker Swarm and the agents
+  ansible.builtin.import_playbook: agents.yml
+  vars: *connection
+- name: Deploy the autoscaler and Flower
+  ansible.builtin.import_playbook: parts/workers/supervision.yml
   vars: *connection
 - name: Deploy Fabio
   ansible.builtin.import_playbook: fabio.yml

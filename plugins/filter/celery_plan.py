@@ -18,7 +18,8 @@ options:
       C(partition_priority), C(partition_copies), C(members) and C(include). The optional key C(model_slots) sizes
       the pools that set C(follow_model_slots). It has the keys C(total) (the number of slots, or 0 to count them), C(responses) (the
       response of each model host to C(/guard/slots)), C(deployed) (the concurrency to keep without a valid response, by pool) and
-      C(maximum) (the highest concurrency).
+      C(maximum) (the highest concurrency). Its optional key C(models), from the lookup C(sutazai.platform.models), adds the models' pools, and
+      C(by_url) has the response for each of their C(slot_urls).
     type: dict
     required: true
   host:

@@ -37,7 +37,7 @@ RETURN = r"""
 deployed:
   description:
     - C(trusted) and C(issued) list the PEM certificates in C(ca.crt) and C(host.crt). C(managed) is true if the role C(pki) installed them.
-    - C(identity) lists the fingerprints of the load balancer's signing keys.
+    - C(identity) lists the fingerprints of the signing keys of the load balancer and the store proxy.
     - With O(agent_service), C(agents) lists the fingerprints that each running agent accepts, or C(agents_error) explains why they are unknown.
     - C(passwords) maps each C(application/store) to the SHA-256 digest of its derived password.
   type: dict
@@ -81,7 +81,11 @@ def deployed(tls: Path, etc: Path) -> dict[str, Any]:
         "trusted": matches(tls / "ca.crt", CERTIFICATE),
         "issued": matches(tls / "host.crt", CERTIFICATE),
         "managed": (tls / "reload.d/00-system-trust").exists(),
-        "identity": matches(etc / "haproxy/haproxy.cfg", r"(\w{64}) if \{ path /identity "),
+        "identity": [
+            fingerprint
+            for name in ("haproxy/haproxy.cfg", "sutazai/guard/applications.cfg")
+            for fingerprint in matches(etc / name, r"(\w{64}) if \{ path /identity ")
+        ],
         "passwords": password_digests(etc),
     }
 

@@ -22,7 +22,7 @@ class KeyFile(NamedTuple):
     groups: tuple[str, ...]
 
 
-IDENTITY = KeyFile("identity.keys", "platform_identity_keys", ("load_balancers",))
+IDENTITY = KeyFile("identity.keys", "platform_identity_keys", ("load_balancers", "swarm_managers", "agents"))
 APPLICATIONS = KeyFile(
     "applications.key", "platform_applications_key", ("swarm_managers", "agents", "application_redis")
 )

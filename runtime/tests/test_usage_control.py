@@ -12,6 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
 import httpx
+import ollama
 import pytest
 from servers_here import agent, environment, partition_worker, served, wait_for, worker
 from slow_model import SlowModel
@@ -20,11 +21,18 @@ from test_chat import CHAT, chunks, said
 from sutazai_runtime.core.partitioning import partition_names
 
 WINDOW = 2
-MODELS = [{"name": "small", "aliases": ["default"], "context_length": 1000}, {"name": "large", "aliases": ["gpt"]}]
+MODELS = [
+    {"name": "small", "aliases": ["default"], "context_length": 1000},
+    {"name": "large", "aliases": ["gpt"]},
+    {"name": "minilm", "kind": "embedding"},
+    {"name": "down"},
+]
 LIMITS = [
     {"name": "budget", "token_budget": 1030},
     {"name": "tasks", "token_budget": 1010},
     {"name": "single", "max_concurrent_requests": 1},
+    {"name": "retrying", "max_concurrent_requests": 1, "token_budget": 1000},
+    {"name": "app-shop", "token_budget": 1000},
     {"name": "listed", "models": ["gpt"]},
 ]
 
@@ -68,11 +76,16 @@ def error_of(response):
 def running(topology, broker_settings, redis_settings, tmp_path_factory):
     topology.delete("/queues/%2F/inference/contents")
     directory, model = tmp_path_factory.mktemp("usage"), SlowModel()
+    topology.put("/queues/%2F/model.minilm", json={"durable": True, "arguments": {"x-queue-type": "quorum"}})
+    topology.post("/bindings/%2F/e/tasks/q/model.minilm", json={"routing_key": "model.minilm"}).raise_for_status()
+    closed_port = {"backend": "openai", "url": "http://127.0.0.1:1/v1"}
     settings = {
         "INFERENCE_BACKEND": "http",
         "INFERENCE_URL": model.url,
         "INFERENCE_MODEL": "small",
         "AGENT_MODELS": json.dumps(MODELS),
+        "INFERENCE_MODELS": json.dumps([{"name": "down", "server": closed_port, "fallback": "large"}]),
+        "TASKS_MODEL_QUEUES": '{"minilm": "model.minilm"}',
         "AGENT_RESUME_SECONDS": str(WINDOW),
         "USAGE_CONSUMERS": json.dumps(LIMITS),
     }
@@ -81,6 +94,7 @@ def running(topology, broker_settings, redis_settings, tmp_path_factory):
         served(model.server),
         worker(directory, variables, "inference"),
         worker(directory, variables, "inference"),
+        worker(directory, variables, "model.minilm"),
         partition_worker(directory, variables, *partition_names()),
         agent(directory, variables) as started,
     ):
@@ -113,6 +127,50 @@ def test_tokens_are_reserved_before_the_call_and_settled_afterwards(platform):
     assert platform.chat("budget", max_tokens=None).json()["usage"]["total_tokens"] == 1000
     refused = platform.chat("budget")
     assert error_of(refused) == (429, "insufficient_quota") and "has 0 of 1030 left for this day" in refused.text
+
+
+def test_a_retry_that_joins_its_request_counts_once(platform):
+    key = {"Idempotency-Key": str(uuid.uuid4())}
+    with (
+        platform.stream("retrying", headers=key) as (_first, rest),
+        platform.stream("retrying", headers=key) as (_again, same),
+    ):
+        assert error_of(platform.chat("retrying")) == (429, "rate_limit_exceeded")
+        platform.model.may_finish.set()
+        assert text_of(rest) == text_of(same) == "3 4 "
+    assert len(platform.model.requests) == 1 and "retrying: 15 tokens spent" in platform.usage("show", "retrying")
+
+
+def test_an_ollama_client_streams_within_its_budget_and_obeys_the_stop_switch(platform):
+    host, headers = f"{platform.http.base_url}/v1/ollama", {"X-Consumer-Custom-ID": "app-shop;7"}
+    client = ollama.Client(host, headers=headers, trust_env=False)
+    parts, text = client.generate("small", "Count", stream=True, options={"num_predict": 5}), ""
+    while text != "0 1 2 ":
+        text += next(parts).response
+    with pytest.raises(ollama.ResponseError, match="left for this day"):
+        client.generate("small", "Count")
+    platform.model.may_finish.set()
+    assert "".join(part.response for part in parts) == "3 4 "
+    assert "app-shop: 15 tokens spent" in platform.usage("show", "app-shop")
+    platform.usage("stop", "--consumer", "app-shop")
+
+    def status():
+        body = {"model": "minilm", "input": "a"}
+        return platform.http.post("/v1/ollama/api/embed", json=body, headers=headers).status_code
+
+    wait_for(lambda: status() == 403, "the application is not stopped")
+
+
+def test_an_embedding_does_not_wait_for_the_chat_workers(platform):
+    with platform.stream(text="First"), platform.stream(text="Second"):
+        assert platform.http.post("/v1/embeddings", json={"model": "minilm", "input": "a"}).is_success
+        assert platform.model.running == 2
+
+
+def test_the_tokens_of_a_fallback_count_for_that_model(platform):
+    platform.model.may_finish.set()
+    assert platform.chat("falling", model="down").json()["model"] == "large"
+    assert 'tokens_total{consumer="falling",model="large",type="completion"} 5.0' in platform.http.get("/metrics").text
 
 
 def test_tasks_count_towards_the_budget_and_the_metrics(platform):

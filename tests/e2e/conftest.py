@@ -64,7 +64,7 @@ class Node:
             f"ssh://{user}@{address}", ssh_extra_args=extra, controlpersist=60, sudo=user != "root"
         )
 
-    def run(self, command: str, stdin: str = "", check: bool = True) -> str:
+    def run(self, command: str, stdin: str = "", check: bool = True, seconds: float = 120) -> str:
         """A shell command's output, as root; secrets go in through stdin."""
         user, address = self.variables.get("ansible_user", "root"), self.variables["ansible_host"]
         if user != "root":
@@ -75,7 +75,7 @@ class Node:
             input=stdin,
             capture_output=True,
             text=True,
-            timeout=120,
+            timeout=seconds,
             check=False,
         )
         if check and result.returncode:

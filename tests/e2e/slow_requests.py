@@ -5,6 +5,7 @@ pytest -s tests/e2e/slow_requests.py --inventory=.lab/small/inventory
 
 from __future__ import annotations
 
+import contextlib
 import json
 import time
 import uuid
@@ -26,16 +27,24 @@ REQUESTS = {
 RESTARTED_UNITS = "celery-worker@inference fabio envoy-gateway sutazai-guard-ollama"
 
 
-@pytest.fixture
-def model_hosts(platform):
-    """The slow model replaces Ollama behind its proxy."""
-    script = (CHECKOUT / "runtime/tests/slow_model.py").read_text()
-    for node in platform.group("ollama"):
+@contextlib.contextmanager
+def slow_models(platform):
+    """The slow model replaces Ollama behind its proxy. Ollama returns on the hosts that are still in the yielded list."""
+    script, hosts = (CHECKOUT / "runtime/tests/slow_model.py").read_text(), list(platform.group("ollama"))
+    for node in hosts:
         node.run(f"cat > /run/{UNIT}.py; systemctl stop ollama", stdin=script)
         node.run(f"systemd-run --collect --unit={UNIT} python3 /run/{UNIT}.py 11434")
-    yield platform.group("ollama")
-    for node in platform.group("ollama"):
-        node.run(f"systemctl stop {UNIT}; systemctl start ollama")
+    try:
+        yield hosts
+    finally:
+        for node in hosts:
+            node.run(f"systemctl stop {UNIT}; systemctl start ollama")
+
+
+@pytest.fixture
+def model_hosts(platform):
+    with slow_models(platform) as hosts:
+        yield hosts
 
 
 def text_of(body: str, stream: bool) -> str:

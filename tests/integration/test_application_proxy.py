@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hmac
 import json
 import os
 import shutil
@@ -29,11 +30,12 @@ from tests.unit.roles.rendering import Role
 
 HAPROXY = shutil.which("haproxy", path=os.environ.get("PATH", "") + ":/usr/sbin")
 pytestmark = pytest.mark.skipif(not HAPROXY or not BINARY, reason="needs Debian's haproxy and redis-server")
-REPLICA, MASTER, SHOP, BLOG = "127.0.9.1", "127.0.9.2", "127.0.9.11", "127.0.9.12"
+REPLICA, MASTER, SHOP, BLOG, WIKI = "127.0.9.1", "127.0.9.2", "127.0.9.11", "127.0.9.12", "127.0.9.14"
+SIGNING_KEY = "signing-key-" * 4
 
 
 class Echo(BaseHTTPRequestHandler):
-    """Stands in for Ollama's guard and for Qdrant."""
+    """Stands in for Ollama's guard, Fabio and Qdrant."""
 
     def do_GET(self) -> None:
         self.server.handshakes.add((self.path, self.connection.version(), self.connection.session_reused))
@@ -45,7 +47,16 @@ class Echo(BaseHTTPRequestHandler):
 
     def do_POST(self) -> None:
         model = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["model"]
-        self.send_response(200 if (self.path, model) == ("/api/show", "installed") else 404)
+        if self.path.startswith("/v1/ollama/"):
+            self.server.requests.append(
+                {"path": self.path, **{name.lower(): text for name, text in self.headers.items()}}
+            )
+            if len(self.server.requests) > 2:
+                self.do_GET()
+                return
+            self.send_response((504, 502)[len(self.server.requests) - 1])
+        else:
+            self.send_response(200 if (self.path, model) == ("/api/show", "installed") else 404)
         self.send_header("Content-Length", "0")
         self.end_headers()
 
@@ -63,7 +74,7 @@ class Proxy:
     def __init__(self, directory: Path) -> None:
         certificates(directory, ",DNS:replica,DNS:master,DNS:store")
         self.directory, self.processes = directory, []
-        addresses = ("127.0.0.1", REPLICA, MASTER, SHOP, BLOG)
+        addresses = ("127.0.0.1", REPLICA, MASTER, SHOP, BLOG, WIKI)
         names = ("status", "redis", "rabbitmq", "ollama", "qdrant", "grpc", "neo4j", "redis_server", "broker", "echo")
         self.ports = dict(zip(names, free_ports(len(names), addresses=addresses), strict=True))
         self.tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=directory / "ca.crt")
@@ -97,7 +108,14 @@ class Proxy:
         store = [{"name": "store", "address": "127.0.0.1"}]
         variables = {
             "__application_proxy_plan": [
-                {"name": "shop", "network": {"gateway": SHOP}, "stores": shop},
+                {"name": "shop", "slot": 3, "network": {"gateway": SHOP}, "stores": shop},
+                {
+                    "name": "wiki",
+                    "state": "present",
+                    "slot": 7,
+                    "network": {"gateway": WIKI},
+                    "stores": {"ollama": shop["ollama"]},
+                },
                 {"name": "blog", "network": {"gateway": BLOG}, "stores": {"rabbitmq": broker("app-blog", ODD)}},
                 {
                     "name": "gone",
@@ -115,9 +133,12 @@ class Proxy:
             application_proxy_servers={
                 "redis": [{"name": "replica", "address": REPLICA}, {"name": "master", "address": MASTER}],
                 "neo4j": [{"name": "not-in-the-certificate", "address": "127.0.0.1"}],
-                **dict.fromkeys(("rabbitmq", "ollama", "qdrant"), store),
+                **dict.fromkeys(("rabbitmq", "ollama", "qdrant", "fabio"), store),
             },
             application_proxy_rabbitmq_port=self.ports["broker"],
+            application_proxy_ollama_direct=True,
+            application_proxy_fabio_tls=True,
+            platform_identity_keys=[SIGNING_KEY],
             application_proxy_qdrant_password=ODD,
             application_proxy_neo4j_password=ODD,
             application_proxy_status_port=self.ports["status"],
@@ -126,7 +147,7 @@ class Proxy:
             application_proxy_tls_cert_file=f"{self.directory}/host.crt",
             **{
                 f"application_proxy_{name}_port": self.ports["echo"]
-                for name in ("ollama", "qdrant", "qdrant_grpc", "neo4j", "neo4j_https")
+                for name in ("ollama", "qdrant", "qdrant_grpc", "neo4j", "neo4j_https", "fabio")
             },
         )
 
@@ -192,6 +213,7 @@ def proxy(tmp_path_factory) -> Iterator[Proxy]:
     echo.socket = proxy.tls.wrap_socket(echo.socket, server_side=True)
     echo.handle_error = lambda *_: None  # health checks reset their connections
     proxy.handshakes = echo.handshakes = set()
+    proxy.requests = echo.requests = []
     threading.Thread(target=echo.serve_forever, daemon=True).start()
     proxy.broker = Broker(proxy)
     try:
@@ -354,3 +376,25 @@ def test_only_delete_data_deletes_a_virtual_host(delete_data, deleted):
     plan = [{"name": "shop", "state": "absent", "delete_data": delete_data, "stores": {}}]
     role = Role("application_proxy", {"__application_proxy_plan": plan})
     assert role.value("__application_proxy_rabbitmq_objects") == {"vhosts": deleted, "users": deleted, "policies": []}
+
+
+def test_an_application_calls_the_agents_under_its_own_name_and_is_retried_as_one_request(proxy):
+    digest = proxy.configure(application_proxy_ollama_direct=False)
+    proxy.processes[-1].send_signal(signal.SIGUSR2)
+    eventually(lambda: (now := proxy.status())["configuration"] == digest and "agents" not in now["unavailable"])
+    forged = dict.fromkeys(("X-Consumer-Custom-ID", "X-Sutazai-Identity", "X-Sutazai-Route", "X-Tenant-Id"), "forged")
+    request = urllib.request.Request(f"http://{WIKI}:{proxy.ports['ollama']}/api/chat", b'{"model": "m"}', forged)
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    eventually(lambda: proxy.get("ollama", "/api/tags", WIKI)["path"] == "/v1/ollama/api/tags")
+    with opener.open(request, timeout=30) as response:
+        assert json.load(response)["path"] == "/v1/ollama/api/chat"
+    first, *retries = proxy.requests
+    assert retries == [first] * 2 and "forged" not in first.values()
+    text, signature = first["x-sutazai-identity"].rsplit(" ", 1)
+    assert text.endswith(f" {first['x-edge-request-id']} POST /v1/ollama/api/chat app-wiki 2147480007 -")
+    assert signature == hmac.digest(SIGNING_KEY.encode(), text.encode(), "sha256").hex()
+    assert first["x-consumer-custom-id"] == "app-wiki;2147480007"
+    assert proxy.get("ollama", "/api/version")["path"] == "/api/version"
+    for path, status in (("/../tasks", "400"), ("/%2e%2e/tasks", "400"), ("/api/delete", "403")):
+        with pytest.raises(urllib.error.HTTPError, match=status):
+            proxy.get("ollama", path)

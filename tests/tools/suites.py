@@ -151,6 +151,12 @@ SUITES = {
         THREE_HOSTS,
         lambda: named_files("slow_requests"),
     ),
+    "application-models": Suite(
+        "Three hosts: an application's Ollama client with a budget, the stop switch, frozen models and a killed host",
+        (*PLATFORM, "runtime/tests/slow_model.py"),
+        THREE_HOSTS,
+        lambda: named_files("application_models"),
+    ),
     "passwords": Suite(
         "Three hosts under load: the passwords of Redis, RabbitMQ and PostgreSQL are rotated",
         PLATFORM,

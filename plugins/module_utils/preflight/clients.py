@@ -10,6 +10,7 @@ from urllib.parse import urlsplit
 
 from ..common.problems import Problem, name_list
 from ..workers.celery_plan import partition_names
+from .inference import models_of
 from .model import Host, Inventory
 
 #: The exchange that the runtime publishes tasks to.
@@ -89,7 +90,7 @@ def _entries(value: Any) -> list[dict[str, Any]]:
     return [entry for entry in value if isinstance(entry, dict)] if isinstance(value, list) else []
 
 
-def _needs(role: str, host: Host) -> Iterator[tuple[str, list[str]]]:
+def _needs(inventory: Inventory, role: str, host: Host) -> Iterator[tuple[str, list[str]]]:
     """RabbitMQ permission -> the queues and exchanges that a role needs it for, given the features that are enabled."""
     if role == "agent" and host.get("agent_execution") == "queue":
         yield "write", [TASK_EXCHANGE]
@@ -98,6 +99,7 @@ def _needs(role: str, host: Host) -> Iterator[tuple[str, list[str]]]:
     if role == "celery":
         pools = _entries(host.get("celery_pools"))
         queues = [str(name) for pool in pools if isinstance(pool.get("queues"), list) for name in pool["queues"]]
+        queues += [model["queue"] for model in models_of(inventory, host) if model["queue"]]
         if any(pool.get("partitions") for pool in pools):
             queues += partition_names({key: host.get(f"celery_{key}") for key in ("partitions", "partition_pattern")})
         if host.get("celery_history_password") and host.get("celery_history_nodes"):
@@ -138,7 +140,7 @@ def broker_permissions(inventory: Inventory) -> list[Problem]:
                     " Alternatively, remove the user from rabbitmq_users. The role then sets the required permissions."
                 )
             )
-            for right, names in _needs(role, host):
+            for right, names in _needs(inventory, role, host):
                 pattern = "" if granted is None else granted.get(right, ".*")
                 if denied := [name for name in names if not _permits(pattern, name)]:
                     problems.append(

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from urllib.parse import urlsplit
 
 from ..common.problems import Problem, name_list
+from ..workers.model_catalog import GROUPS, Model, catalog
 from .model import Host, Inventory
 
 LLAMA_SERVER = "llama-server.service.consul"
@@ -37,12 +38,22 @@ def _served(inventory: Inventory, worker: Host) -> list[str]:
     return list(dict.fromkeys(names))
 
 
+def models_of(inventory: Inventory, worker: Host) -> list[Model]:
+    """Empty if a setting has the wrong type, which another rule reports."""
+    try:
+        return catalog(worker, {group: list(inventory.members(group)) for group in GROUPS})
+    except (ValueError, TypeError, AttributeError):
+        return []
+
+
 def unknown_models(inventory: Inventory) -> list[Problem]:
     problems = []
     for host in inventory.hosts.values():
         if "celery" not in host.roles or host.get("celery_inference_backend") != "http":
             continue
         served = _served(inventory, host)
+        if served:
+            served = list(dict.fromkeys([*served, *(model["name"] for model in models_of(inventory, host))]))
         for variable in ("celery_inference_model", "celery_embedding_model"):
             model = str(host.get(variable) or "")
             if model and served and _tagged(model) not in map(_tagged, served):

@@ -9,6 +9,7 @@ from typing import Any
 
 from ..common.problems import Problem
 from ..workers.celery_plan import most_queues
+from .inference import models_of
 from .model import Host, Inventory, owning_role
 from .variables import number
 
@@ -313,7 +314,12 @@ def task_time(inventory: Inventory) -> list[Problem]:
     waits = number(brokers[0], "rabbitmq_consumer_timeout_seconds", default=1800) if brokers else None
     for host in inventory.hosts.values():
         limit = number(host, "celery_time_limit_seconds", default=0) if "celery" in host.roles else None
-        pool, queues = most_queues(host.get("celery_pools"))
+        shared = (
+            [model for model in models_of(inventory, host) if model["queue"] and not model["has_pool"]] if limit else []
+        )
+        pool, queues = max(
+            most_queues(host.get("celery_pools")), ("inference", 1 + len(shared)), key=lambda each: each[1]
+        )
         if not waits or not limit or (longest := (limit + HARD_LIMIT_SECONDS) * max(queues, 1)) < waits:
             continue
         settings, waiting, remedy = ["celery_time_limit_seconds"], "", "or lower celery_time_limit_seconds"

@@ -404,8 +404,8 @@ def plan(settings: Mapping[str, Any], host: str) -> list[Worker]:
     for pool in settings["pools"]:
         name = str(pool["name"])
         if not pool.get("partitions"):
-            sized = model_slots.follow(pool, settings.get("model_slots") or {}, len(members))
-            workers.append(_worker(sized, name, tuple(map(str, pool["queues"]))))
+            for each in model_slots.pools(pool, settings.get("model_slots") or {}, len(members)):
+                workers.append(_worker(each, str(each["name"]), tuple(map(str, each["queues"]))))
             continue
         mine = {
             number: queue

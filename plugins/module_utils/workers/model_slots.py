@@ -9,6 +9,8 @@ from typing import Any
 
 #: Resident memory of a worker process that waits for a model.
 PROCESS_BYTES = 64 * 2**20
+#: The queue of the default model.
+INFERENCE = "inference"
 
 
 def total(responses: Sequence[str]) -> int:
@@ -35,3 +37,24 @@ def follow(pool: Mapping[str, Any], slots: Mapping[str, Any], worker_hosts: int)
     if wanted <= least:
         return pool
     return {**pool, "concurrency": wanted, "concurrency_max": max(most, wanted + headroom)}
+
+
+def pools(pool: Mapping[str, Any], slots: Mapping[str, Any], worker_hosts: int) -> list[Mapping[str, Any]]:
+    """The sized pool. For the pool of the default model, also a copy of fixed size for each other model."""
+    models, others, queues = slots.get("models", []) if INFERENCE in pool["queues"] else [], [], list(pool["queues"])
+    for model in models:
+        responses = [slots.get("by_url", {}).get(url, "") for url in model["slot_urls"]]
+        if not model["has_pool"]:
+            queues += [model["queue"]] if model["queue"] else []
+            if model["slots"] or model["server"] or model["addresses"]:
+                slots = {**slots, "total": int(slots["total"]) or model["slots"], "responses": responses}
+            continue
+        # Ollama computes embeddings with one slot.
+        count = model["slots"] or (len(responses) if model["kind"] == "embedding" else 0)
+        own = {"name": f"model-{model['slug']}", "queues": [model["queue"]], "follow_model_slots": True}
+        # Memory tasks also wait for their store.
+        for_memory = int(pool.get("concurrency_max", 0)) // 2 if model["embeds_by_default"] else 0
+        least = max(int(pool.get("concurrency", 1)), for_memory)
+        fixed = {**pool, **own, "concurrency": least, "concurrency_max": least}
+        others.append(follow(fixed, {**slots, "total": count, "responses": responses}, worker_hosts))
+    return [{**follow(pool, slots, worker_hosts), "queues": queues}, *others]

@@ -56,7 +56,7 @@ agent_tags:
   [ai, inference, v1, urlprefix-/v1/tasks, urlprefix-/v1/agents, urlprefix-/v1/chat/, urlprefix-/v1/embeddings, urlprefix-/v1/models,
    urlprefix-/v1/memory/, urlprefix-/v1/openapi.json, urlprefix-/v1/history, urlprefix-/v1/erasures, urlprefix-/v1]
 agent_environment: {}
-agent_models: "{{ __agent_ollama_models + __agent_llama_server_models }}"
+agent_models: "{{ __agent_models }}"
 agent_identity_mode: "{{ 'signed' if __agent_consumers else 'none' }}"
 agent_identity_path_prefixes: "{{ __agent_stripped }}"
 agent_log_driver: journald

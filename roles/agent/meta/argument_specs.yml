@@ -213,11 +213,11 @@ argument_specs:
         default: {}
       agent_models:
         description: >-
-          Models that requests can name. The default lists the models of the group C(ollama) or C(llama_server), if the workers use that group. The
+          Models that requests can name. The default lists C(celery_models) and the models of the groups C(ollama) and C(llama_server). The
           name C(default) always selects the workers' configured model.
         type: list
         elements: dict
-        default: "{{ __agent_ollama_models + __agent_llama_server_models }}"
+        default: "{{ __agent_models }}"
         options:
           name:
             description: Name of the model on the model server.

@@ -45,32 +45,18 @@ __agent_environment: >-
                                           __agent_history_environment if __agent_history else {},
                                           __agent_tracing_environment if agent_tracing_urls else {},
                                           __agent_tracing_login if agent_tracing_urls and agent_tracing_password else {}, agent_environment) }}
-__agent_worker: "{{ groups['agents'] | default([]) | first | default('') }}"
-__agent_llama_server_models: >-
-  {%- set server = hostvars[groups['llama_server'][0]] if groups['llama_server'] | default([]) else {} -%}
-  {%- set used = server.llama_server_model is defined and '//llama-server.service.' in hostvars[__agent_worker].celery_inference_url | default('') -%}
-  {{ [{'name': server.llama_server_model, 'aliases': ['default'], 'context_length': server.llama_server_context_length | default(4096) | int}]
-     if used else [] }}
-# The models of the group ollama, if the workers use that group.
-__agent_ollama_models: >-
+__agent_catalog: "{{ query('sutazai.platform.models') }}"
+__agent_models: >-
   {%- set models = [] -%}
-  {%- set worker = hostvars[groups['agents'][0]] if groups['agents'] | default([]) else {} -%}
-  {%- set server = hostvars[groups['ollama'][0]] if groups['ollama'] | default([]) else {} -%}
-  {%- set defaults = {'chat': worker.celery_inference_model | default(''), 'embedding': worker.celery_embedding_model | default('')} -%}
-  {%- if worker.celery_inference_backend | default('') == 'http' and '.service.consul' in worker.celery_inference_url | default('.service.consul') -%}
-  {%- for model in server.ollama_models | default([]) -%}
-  {%- set spellings = [model.name, model.name ~ ':latest', model.name | replace(':latest', '')] -%}
-  {%- set kind = model.kind | default('embedding' if defaults.embedding in spellings and defaults.chat not in spellings else 'chat') -%}
-  {%- set context = model.parameters.num_ctx | default(server.ollama_context_length | default(4096)) -%}
-  {%- set _ = models.append({'name': model.name, 'kind': kind, 'images': model.images | default(false) | bool,
-                             'aliases': [model.aliases | default([])] | flatten + (['default'] if defaults[kind] in spellings else []),
-                             'context_length': context | int if kind == 'chat' else 0}) -%}
+  {%- for model in __agent_catalog -%}
+  {%- set _ = models.append(dict(model.items() | selectattr(0, 'in', ['name', 'kind', 'images', 'aliases', 'context_length']))) -%}
   {%- endfor -%}
-  {%- endif -%}
   {{ models }}
 __agent_model_names: >-
   {{ (agent_models | map(attribute='name') | list + agent_models | map(attribute='aliases', default=[]) | flatten) | reject('eq', 'default') | list }}
-__agent_consumer_names: "{{ __agent_table.consumers | map(attribute='name') | list if __agent_consumers else ['anonymous'] }}"
+__agent_consumer_names: >-
+  {{ (__agent_table.consumers | map(attribute='name') | list if __agent_consumers else ['anonymous'])
+     + applications | default([], true) | map(attribute='name') | map('regex_replace', '^', 'app-') | list }}
 __agent_consumer_errors: >-
   {%- set errors = [] -%}
   {%- for limits in agent_consumer_limits -%}
@@ -160,6 +146,8 @@ __agent_identity_secrets:
 __agent_newline: "\n"
 # Addresses, so that the connections don't depend on DNS. The certificates include the addresses.
 __agent_queue_environment:
+  SUTAZAI_TASKS_MODEL_QUEUES: "{{ __agent_catalog | selectattr('has_pool') | items2dict(key_name='name', value_name='queue') | to_json }}"
+  SUTAZAI_TASKS_EMBEDDING_MODEL: "{{ __agent_catalog | selectattr('embeds_by_default') | map(attribute='name') | join }}"
   SUTAZAI_RABBITMQ_NODES: "{{ agent_rabbitmq_nodes | join(',') }}"
   SUTAZAI_RABBITMQ_USERNAME: "{{ agent_rabbitmq_user }}"
   SUTAZAI_RABBITMQ_VHOST: "{{ agent_rabbitmq_vhost }}"

@@ -2,7 +2,7 @@
 application_proxy_applications: "{{ query('sutazai.platform.applications', 'stores') }}"
 application_proxy_servers: >-
   {%- set found = {} -%}
-  {%- for store in ['redis', 'rabbitmq', 'ollama', 'neo4j', 'qdrant'] -%}
+  {%- for store in ['redis', 'rabbitmq', 'ollama', 'neo4j', 'qdrant', 'fabio'] -%}
   {%- set _ = found.update({store: []}) -%}
   {%- for host in groups.get('application_redis' if store == 'redis' else store, []) -%}
   {%- set _ = found[store].append({'name': host, 'address': hostvars[host].platform_address}) -%}
@@ -13,6 +13,10 @@ application_proxy_rabbitmq_port: >-
   {{ groups['rabbitmq'] | default([]) | map('extract', hostvars, 'rabbitmq_port') | select('defined') | first | default(5671) }}
 application_proxy_ollama_port: >-
   {{ groups['ollama'] | default([]) | map('extract', hostvars, 'ollama_port') | select('defined') | first | default(11435) }}
+application_proxy_ollama_direct: "{{ not __application_proxy_agents_have_models }}"
+application_proxy_fabio_port: "{{ groups['fabio'] | default([]) | map('extract', hostvars, 'fabio_port') | select('defined') | first | default(9999) }}"
+application_proxy_fabio_tls: >-
+  {{ groups['fabio'] | default([]) | map('extract', hostvars, 'fabio_tls_enabled') | select('defined') | first | default(true) | bool }}
 application_proxy_neo4j_port: "{{ groups['neo4j'] | default([]) | map('extract', hostvars, 'neo4j_port') | select('defined') | first | default(7687) }}"
 application_proxy_neo4j_https_port: >-
   {{ groups['neo4j'] | default([]) | map('extract', hostvars, 'neo4j_https_port') | select('defined') | first | default(7473) }}

@@ -23,6 +23,17 @@ argument_specs:
       application_proxy_ollama_port:
         description: TLS port of the model hosts.
         type: int
+      application_proxy_ollama_direct:
+        description: >-
+          Whether applications call Ollama directly instead of through the agents, and so bypass aliases, limits, the stop switch and the history. The
+          default is false if the platform has Fabio and workers, and if its agents offer all models of the group C(ollama).
+        type: bool
+      application_proxy_fabio_port:
+        description: Port of the Fabio hosts, which route model requests to the agents.
+        type: int
+      application_proxy_fabio_tls:
+        description: Whether Fabio uses TLS.
+        type: bool
       application_proxy_neo4j_port:
         description: Bolt port of the Neo4j hosts.
         type: int

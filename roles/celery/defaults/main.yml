@@ -50,6 +50,7 @@ celery_inference_ca_file: ""
 celery_inference_max_tokens: 4096
 celery_inference_model: ""
 celery_embedding_model: ""
+celery_models: []
 celery_inference_timeout_seconds: "{{ celery_time_limit_seconds | int - 1 }}"
 celery_inference_service_seconds: 0
 celery_history_nodes: "{{ groups['postgresql'] | default([]) | map('extract', hostvars, 'platform_address') | map('regex_replace', '$', ':6432') | list }}"

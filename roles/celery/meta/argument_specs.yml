@@ -226,6 +226,60 @@ argument_specs:
         description: Embedding model for agent memory and C(/v1/embeddings). If empty, O(celery_inference_model) is used.
         type: str
         default: ""
+      celery_models:
+        description: >-
+          Models on your own servers or at a hosted API. Each has its own queue and workers. Set the variable for the group C(all), because other roles
+          read it. An entry replaces a model of the same name in the group C(ollama) or C(llama_server).
+        type: list
+        elements: dict
+        default: []
+        options:
+          name:
+            description: Name of the model on its server.
+            type: str
+            required: true
+          url:
+            description: Base URL of the model's API. If empty, the model is on the server in O(celery_inference_url), with that server's settings.
+            type: str
+            default: ""
+          backend:
+            description: The API at the URL. V(http) is Ollama's.
+            type: str
+            choices: [http, openai]
+            default: openai
+          api_key:
+            description: Bearer token for the URL.
+            type: str
+            no_log: true
+          ca_file:
+            description: Like O(celery_inference_ca_file), for the URL.
+            type: str
+            default: ""
+          slots:
+            description: Number of requests that the model's servers can process at once. With V(0), each host runs the concurrency of the pool C(inference).
+            type: int
+            default: 0
+          fallback:
+            description: Chat model that gets the request if none of this model's servers works.
+            type: str
+            default: ""
+          kind:
+            description: What the API offers the model for. The default is V(embedding) for O(celery_embedding_model), and V(chat) for other models.
+            type: str
+            choices: [chat, embedding]
+          aliases:
+            description: Other names of the model in the platform's API.
+            type: list
+            elements: str
+            default: []
+          context_length:
+            description: Context length in tokens, or V(0) if it is unknown.
+            type: int
+            default: 0
+          images:
+            description: Whether the platform's API accepts images for this model.
+            type: bool
+            default: false
       celery_inference_timeout_seconds:
         description: How long a model server may be silent, busy or loading, in seconds.
         type: int

@@ -3,7 +3,17 @@ rules:
   - holds: "{{ __celery_workers | length > 0 }}"
     otherwise: celery_pools must define at least one worker for {{ inventory_hostname }}. Add a pool with queues, or raise celery_partition_copies.
   - holds: "{{ __celery_names | unique | length == __celery_names | length }}"
-    otherwise: celery_pools must not have a pool named history, because the history writer uses that name. Rename the pool.
+    otherwise: celery_pools must not have a pool named history, or named like the pool of a model, such as model-minilm. Rename the pool.
+  - holds: "{{ __celery_model_pools | length == 0 or 'inference' in celery_pools | map(attribute='queues', default=[]) | flatten }}"
+    otherwise: celery_pools must have a pool for the queue inference, because the pools of the other models copy its settings.
+  - holds: "{{ __celery_bad_fallbacks | length == 0 }}"
+    otherwise: >-
+      The fallback of {{ __celery_bad_fallbacks | join(', ') }} is invalid. Only a chat model can have a fallback, which must be another of
+      {{ __celery_chat_models | join(', ') }}.
+  - holds: "{{ celery_models | map(attribute='url', default='') | select | reject('match', '^https?://[^/ ]+') | list | length == 0 }}"
+    otherwise: celery_models has an invalid url. Use the API's base URL, such as https://llm.example.com/v1.
+  - holds: "{{ celery_models | map(attribute='name') | difference(__celery_models | map(attribute='name')) | length == 0 }}"
+    otherwise: celery_models is not in effect. Set it and celery_inference_backend (http or openai) in group_vars/all, and use each name once.
   - holds: "{{ 0 <= celery_history_retention_days | int <= 36500 }}"
     otherwise: celery_history_retention_days must be between 0 and 36500, but is {{ celery_history_retention_days }}.
   - holds: "{{ celery_history_writers | int >= 1 }}"

@@ -2,7 +2,8 @@
 - name: Write the workers' configuration and systemd units
   sutazai.platform.files:
     files: >-
-      {{ __celery_files + (__celery_tracing_login if celery_tracing_password else []) + (__celery_history_login if __celery_history else [])
+      {{ __celery_files + __celery_key_files + (__celery_tracing_login if celery_tracing_password else [])
+         + (__celery_history_login if __celery_history else [])
          + (__celery_memory_files if __celery_memory_database else [{'path': __celery_memory_password_file, 'state': 'absent'}]) + __celery_drop_ins }}
   diff: false
   no_log: true

@@ -13,4 +13,5 @@
       - {path: "{{ __celery_configuration }}/history.password", state: absent}
       - {path: "{{ __celery_memory_password_file }}", state: absent}
       - {path: "{{ __celery_configuration }}/inference.key", state: absent}
+      - {path: "{{ __celery_keys }}", state: absent}
       - {path: "{{ __celery_tracing_file }}", state: absent}

@@ -27,13 +27,48 @@ __celery_plan_settings:
   model_slots:
     total: "{{ celery_model_slots }}"
     maximum: "{{ celery_model_slots_concurrency_maximum }}"
-    responses: "{{ __celery_slots.results | default([]) | map(attribute='content', default='') | list }}"
+    models: "{{ __celery_models }}"
+    responses: "{{ __celery_slot_responses[:__celery_slot_urls | length] }}"
+    by_url: "{{ dict(__celery_all_slot_urls | zip(__celery_slot_responses)) }}"
     deployed: >-
       {%- set found = {} -%}
       {%- for file in __celery_deployed.results | default([]) if file.content is defined -%}
       {%- set _ = found.update({file.item: file.content | b64decode | regex_search('(?<=CELERY_CONCURRENCY=)[0-9]+')}) -%}
       {%- endfor -%}
       {{ found }}
+__celery_slot_responses: "{{ __celery_slots.results | default([]) | map(attribute='content', default='') | list }}"
+__celery_models: "{{ query('sutazai.platform.models') }}"
+__celery_model_pools: "{{ __celery_models | selectattr('has_pool') | map(attribute='slug') | map('regex_replace', '^', 'model-') | list }}"
+__celery_all_slot_urls: "{{ (__celery_slot_urls + __celery_models | selectattr('kind', 'eq', 'chat') | map(attribute='slot_urls') | flatten) | unique }}"
+# The models that differ from the default server, in the format of SUTAZAI_INFERENCE_MODELS.
+__celery_model_settings: >-
+  {%- set found = [] -%}
+  {%- for model in __celery_models if model.server or model.addresses or model.fallback -%}
+  {%- set server = dict((model.server or {}).items() | rejectattr(0, 'eq', 'api_key')) -%}
+  {%- if model.server.api_key is defined -%}
+  {%- set _ = server.update(api_key_file=__celery_keys ~ '/' ~ model.slug) -%}
+  {%- endif -%}
+  {%- if server.url | default('') is match('https:') and 'ca_file' not in server -%}
+  {%- set _ = server.update(ca_file=celery_tls_ca_file, cert_file=celery_tls_cert_file, key_file=celery_tls_key_file, prefix_routing=model.group != '') -%}
+  {%- endif -%}
+  {%- set _ = found.append({'name': model.name, 'server': server or none, 'addresses': model.addresses, 'fallback': model.fallback}) -%}
+  {%- endfor -%}
+  {{ found }}
+__celery_keys: "{{ __celery_configuration }}/model-keys"
+__celery_key_files: >-
+  {%- set files = [] -%}
+  {%- for model in __celery_models if model.server.api_key is defined -%}
+  {%- set _ = files.append({'path': __celery_keys ~ '/' ~ model.slug, 'content': model.server.api_key, 'owner': __celery_user, 'mode': '0600'}) -%}
+  {%- endfor -%}
+  {{ [{'path': __celery_keys, 'state': 'directory', 'group': __celery_user, 'mode': '0750'}] + files if files else [{'path': __celery_keys, 'state': 'absent'}] }}
+__celery_chat_models: "{{ __celery_models | selectattr('kind', 'eq', 'chat') | map(attribute='name') | list }}"
+__celery_bad_fallbacks: >-
+  {%- set names = [] -%}
+  {%- for model in __celery_models if model.fallback
+        and (model.kind != 'chat' or model.fallback == model.name or model.fallback not in __celery_chat_models + [celery_inference_model]) -%}
+  {%- set _ = names.append(model.name) -%}
+  {%- endfor -%}
+  {{ names }}
 __celery_following_pools: "{{ celery_pools | selectattr('follow_model_slots', 'defined') | selectattr('follow_model_slots') | map(attribute='name') | list }}"
 # The proxy of each model host whose Consul service and port are those of celery_inference_url.
 __celery_slot_urls: >-

@@ -19,7 +19,7 @@
     password: "{{ rabbitmq_admin_password }}"
     ca_file: "{{ rabbitmq_tls_ca_file }}"
     dead_letters: "{{ rabbitmq_dead_letters }}"
-    ignore: "{{ rabbitmq_topology_ignore }}"
+    ignore: "{{ rabbitmq_topology_ignore + [__rabbitmq_model_queues] }}"
     ignored_vhosts: "{{ __rabbitmq_application_vhosts }}"
   check_mode: true
   register: __rabbitmq_topology

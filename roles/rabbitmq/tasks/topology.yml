@@ -9,7 +9,7 @@
     ca_file: "{{ rabbitmq_tls_ca_file }}"
     nodes: "{{ __rabbitmq_nodes }}"
     exchanges: "{{ rabbitmq_topology.exchanges | default([]) }}"
-    queues: "{{ rabbitmq_topology.queues | default([]) }}"
+    queues: "{{ __rabbitmq_queues }}"
     partitions: "{{ rabbitmq_topology.partitions | default([]) }}"
     dead_letters: "{{ rabbitmq_dead_letters }}"
     dead_letters_max_bytes: "{{ rabbitmq_dead_letters_max_bytes }}"

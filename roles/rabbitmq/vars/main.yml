@@ -37,8 +37,18 @@ __rabbitmq_clients:
 __rabbitmq_agent_user: >-
   {{ groups['swarm_managers'] | default([]) | map('extract', hostvars, 'agent_rabbitmq_user') | select('defined') | first | default('application') }}
 __rabbitmq_client_users: >-
-  {{ __rabbitmq_clients | sutazai.platform.rabbitmq_clients(rabbitmq_topology,
+  {{ __rabbitmq_clients | sutazai.platform.rabbitmq_clients(rabbitmq_topology | combine({'queues': __rabbitmq_queues}),
                             rabbitmq_users | map(attribute='name') | list + rabbitmq_absent_users + [rabbitmq_admin_user]) }}
+# With the queue of each model, unless rabbitmq_topology lists it.
+__rabbitmq_queues: >-
+  {%- set queues = rabbitmq_topology.queues | default([]) | list -%}
+  {%- set vhost = hostvars[groups['agents'][0]].celery_rabbitmq_vhost | default('/') if groups['agents'] | default([]) else '/' -%}
+  {%- for name in query('sutazai.platform.models') | map(attribute='queue') | select | reject('in', queues | map(attribute='name') | list) -%}
+  {%- set _ = queues.append({'name': name, 'vhost': vhost, 'priority': 10, 'bindings': [{'exchange': 'tasks', 'routing_key': name}]}) -%}
+  {%- endfor -%}
+  {{ queues }}
+__rabbitmq_model_queues: >-
+  ^(?!({{ rabbitmq_topology.queues | default([]) | map(attribute='name') | map('regex_escape') | join('|') }})$)model[.][a-z0-9-]+$
 __rabbitmq_absent_vhosts: >-
   {{ rabbitmq_vhosts | selectattr('state', 'defined') | selectattr('state', 'eq', 'absent') | map(attribute='name') | list }}
 __rabbitmq_present_vhosts: "{{ rabbitmq_vhosts | map(attribute='name') | reject('in', __rabbitmq_absent_vhosts) | list }}"

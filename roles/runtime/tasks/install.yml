@@ -25,4 +25,4 @@
     wheels: "{{ __runtime_archive }}/wheels"
     root: "{{ __runtime_root }}"
     keep: "{{ runtime_keep_versions }}"
-  register: __runtime_environment # workers.yml skips the role on hosts that have this result
+  register: __runtime_environment # later plays skip the role on hosts that have this result

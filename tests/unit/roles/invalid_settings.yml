@@ -107,6 +107,13 @@ celery:
     - [{celery_model_slots_concurrency_maximum: 0}, but is 0]
     - [{celery_inference_backend: openai, celery_inference_url: "https://llm.example"}, base URL]
     - [{celery_inference_max_tokens: 0}, but is 0]
+    - [{celery_models: [{name: large, url: llm.example}]}, invalid url, not in effect]
+    - [{hostvars: {a: {celery_inference_backend: http, celery_models: [{name: large, fallback: typo}]}}}, The fallback of large]
+    - - hostvars: {a: {celery_inference_backend: http, celery_models: [{name: large}]}}
+        celery_queues: [{name: other, routing_key: other, priority: 1}]
+        celery_routes: {"*": other}
+        celery_pools: [{name: other, queues: [other]}, {name: partition, partitions: true}]
+      - must have a pool for the queue inference
     - [{celery_memory_store: postgresql}, celery_memory_password must be set]
     - [{celery_memory_store: postgresql, celery_memory_password: a-secret-of-20-bytes, celery_memory_nodes: []}, must not be empty]
     - [{celery_memory_store: chroma_to_postgresql, celery_memory_password: a-secret-of-20-bytes}, chroma has no hosts]

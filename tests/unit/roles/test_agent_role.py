@@ -167,10 +167,14 @@ def test_an_alias_can_be_a_single_name():
 
 def test_the_agents_offer_the_model_of_the_group_llama_server():
     worker = {"celery_inference_backend": "openai", "celery_inference_url": "https://llama-server.service.consul:1/v1"}
-    hosts = {**INVENTORY["hostvars"], "agent-1": worker, "model-1": {"llama_server_model": "qwen"}}
+    hosts = {
+        **INVENTORY["hostvars"],
+        "agent-1": {**worker, "celery_inference_model": "qwen"},
+        "model-1": {"llama_server_model": "qwen"},
+    }
     inventory = {"groups": {**INVENTORY["groups"], "llama_server": ["model-1"]}, "hostvars": hosts}
     models = Role("agent", {**INVENTORY, **inventory}).value("agent_models")
-    assert models == [{"name": "qwen", "aliases": ["default"], "context_length": 4096}]
+    assert models == [{"name": "qwen", "kind": "chat", "images": False, "aliases": ["default"], "context_length": 4096}]
 
 
 @pytest.mark.parametrize(

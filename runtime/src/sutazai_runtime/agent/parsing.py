@@ -135,7 +135,7 @@ def require_at_most(number: int, limit: int, field: str) -> None:
 def _check(value: Any, location: Location, limits: Limits) -> None:
     """Raises for the first value that breaks a limit, also in a field that the model ignores."""
     if isinstance(value, str):
-        if not (location and location[-1] in IMAGE_FIELDS):
+        if not (location and location[-1] in IMAGE_FIELDS or location[-2:-1] == ("images",)):
             _check_length(len(value), limits.max_string_characters, "characters", location)
         _check_characters(value, location)
     elif isinstance(value, float):

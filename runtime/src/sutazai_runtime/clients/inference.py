@@ -9,8 +9,7 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from sutazai_runtime.clients import model_call
-from sutazai_runtime.clients.models.ollama import HttpBackend
-from sutazai_runtime.clients.models.openai import OpenAiBackend
+from sutazai_runtime.clients.models.router import ModelRouter, client_of
 from sutazai_runtime.clients.state import State, agent_state, task_answer
 from sutazai_runtime.core import tracing
 from sutazai_runtime.core.settings import CannotStart, InferenceSettings
@@ -59,7 +58,7 @@ def backend_of(settings: InferenceSettings, memory: MemoryStore | None = None) -
         raise CannotStart(
             "SUTAZAI_INFERENCE_MODEL is not set. Set it to a model on the model server, or set SUTAZAI_INFERENCE_BACKEND to echo"
         )
-    return (OpenAiBackend if settings.backend == "openai" else HttpBackend)(settings, memory)
+    return ModelRouter(settings, memory) if settings.models else client_of(settings, memory)
 
 
 def answered(
@@ -74,7 +73,7 @@ def answered(
     return {
         "status": "done",
         **found,
-        "backend": backend.name,
+        "backend": model_call.current().backend or backend.name,
         "answered_at": time.time(),
         "request": request.digest(),
         "tenant": request.tenant_id,

@@ -26,6 +26,10 @@ class ModelCall:
     told: bool = False
     #: All requests with the same route prefer the same model server.
     route: str = ""
+    #: Called before the call continues with a fallback model. An exception prevents that.
+    falling_back: Callable[[str], None] = lambda _model: None
+    #: The kind of server that got the call, if it can differ from the default.
+    backend: str = ""
     #: Input and output tokens that the task's result does not report by itself.
     tokens: tuple[int, int] | None = None
 

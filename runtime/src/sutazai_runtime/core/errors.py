@@ -8,6 +8,10 @@ class Unavailable(Exception):
     """No answer now; another attempt may have one."""
 
 
+class NoServer(Unavailable):
+    """Every server of a model has failed before its response started."""
+
+
 class Refused(Exception):
     """No answer, now or later."""
 
@@ -36,8 +40,8 @@ TEMPORARY = "temporary"
 
 
 def reason_of(error: BaseException) -> str:
-    """The `reason` in a failed task's result. A subclass of InvalidRequest gets a name that agents know."""
-    known = (kind for kind in CLIENT_ERRORS if isinstance(error, kind))
+    """The `reason` in a failed task's result. A subclass gets a name that agents know."""
+    known = (kind for kind in (*CLIENT_ERRORS, Unavailable) if isinstance(error, kind))
     return f"{next(known, type(error)).__name__}: {error}"
 
 

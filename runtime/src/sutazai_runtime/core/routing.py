@@ -29,6 +29,8 @@ IN_ORDER = "ai.tasks.infer"
 # In the queue that all agents share.
 UNORDERED = "ai.inference.generate"
 HEALTH = "system.health.check"
+# A task that forgets needs no model, so it does not wait behind chats either.
+MEMORY_AND_EMBEDDING_ARGUMENTS = ("texts", "passages", "limit", "forget")
 
 
 class QueueSettings(BaseModel):
@@ -62,6 +64,10 @@ class TaskSettings(Settings):
 
     queues: tuple[QueueSettings, ...] = QUEUES
     routes: dict[str, str] = Field(ROUTES, description="maps task name patterns to queues")
+    model_queues: dict[str, str] = Field(
+        {}, description="maps model names to their own queues, whose routing keys equal their names"
+    )
+    embedding_model: str = Field("", description="the key in `model_queues` for memory tasks and default embeddings")
     partitions: int = Field(
         partitioning.PARTITIONS, ge=0, description="number of partition queues; 0 disables partitions"
     )
@@ -108,6 +114,7 @@ def checked(settings: TaskSettings) -> dict[str, Destination]:
     names = partitioning.partition_names(settings.partitions, settings.partition_pattern) if settings.partitions else []
     wanted = [Destination(queue.name, queue.routing_key, queue.priority) for queue in settings.queues]
     wanted += [Destination(name, name, settings.partition_priority) for name in names]
+    wanted += [Destination(name, name, HIGHEST_PRIORITY) for name in settings.model_queues.values()]
     for queue in wanted:
         if queue.queue in found:
             problems.append(f"the queue {queue.queue} is declared twice")
@@ -130,10 +137,20 @@ def checked(settings: TaskSettings) -> dict[str, Destination]:
     return found
 
 
+def _model_of(arguments: Mapping[str, object], settings: TaskSettings) -> str:
+    """The model of a task that is not ordered. Empty for the default chat model."""
+    if isinstance(chat := arguments.get("chat"), Mapping):
+        return str(chat.get("model", ""))
+    embeds = any(name in arguments for name in MEMORY_AND_EMBEDDING_ARGUMENTS)
+    return str(arguments.get("model") or settings.embedding_model) if embeds else ""
+
+
 def destination(
     task: str, arguments: Mapping[str, object], settings: TaskSettings, queues: Mapping[str, Destination]
 ) -> Destination:
-    """Of one task. The routes' first pattern that matches counts."""
+    """The queue of the task's partition or model, or else that of the first route that matches."""
+    if task == UNORDERED and (own := settings.model_queues.get(_model_of(arguments, settings))):
+        return queues[own]
     if task.startswith(PARTITIONED):
         agent_id = arguments.get("agent_id")
         if not isinstance(agent_id, str) or not agent_id:

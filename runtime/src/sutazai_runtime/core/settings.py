@@ -6,7 +6,7 @@ import os
 from pathlib import Path
 from typing import Annotated, Any, Literal, Self
 
-from pydantic import BeforeValidator, Field
+from pydantic import BaseModel, BeforeValidator, ConfigDict, Field
 from pydantic_settings import BaseSettings, NoDecode, SettingsConfigDict
 
 SETTINGS_FILE = "SUTAZAI_SETTINGS_FILE"
@@ -87,6 +87,30 @@ class HistorySettings(Settings):
     ca_file: Path = Path("/etc/sutazai/pki/ca.crt")
 
 
+class ModelServer(BaseModel):
+    """Replaces the fields of InferenceSettings for one model."""
+
+    model_config = ConfigDict(extra="forbid", frozen=True)
+
+    backend: Literal["http", "openai"]
+    url: str
+    ca_file: Path | None = None
+    cert_file: Path | None = None
+    key_file: Path | None = None
+    api_key_file: Path | None = None
+    prefix_routing: bool = False
+
+
+class ModelSettings(BaseModel):
+    model_config = ConfigDict(extra="forbid", frozen=True)
+
+    name: str
+    server: ModelServer | None = None
+    #: The servers that have the model. If empty, all have it.
+    addresses: tuple[str, ...] = ()
+    fallback: str = ""
+
+
 class InferenceSettings(Settings):
     model_config = SettingsConfigDict(env_prefix="SUTAZAI_INFERENCE_")
 
@@ -106,6 +130,9 @@ class InferenceSettings(Settings):
     model: str = Field("", description="name of the default model")
     default_max_tokens: int = Field(4096, gt=0, description="output limit of a chat that sets none")
     embedding_model: str = Field("", description="model for embeddings; by default the same as `model`")
+    models: tuple[ModelSettings, ...] = Field(
+        (), description="the models that have their own server, addresses or fallback, as a JSON list"
+    )
     timeout_seconds: float = Field(240, gt=0)
     service_seconds: float = Field(0, ge=0, description="simulated inference time of the echo backend")
 

@@ -6,12 +6,17 @@ import base64
 import hashlib
 import struct
 from collections.abc import Callable, Sequence
-from typing import Any, ClassVar
+from typing import Any, ClassVar, Protocol, runtime_checkable
 
 from pydantic import Field
 
 from sutazai_runtime.schemas.messages import optional
 from sutazai_runtime.schemas.task import Backend, TaskRequest
+
+
+@runtime_checkable
+class Unscaled(Protocol):
+    def embed_unscaled(self, texts: Sequence[str], model: str = "") -> tuple[list[list[float]], int]: ...
 
 
 class EmbeddingRequest(TaskRequest):
@@ -21,9 +26,10 @@ class EmbeddingRequest(TaskRequest):
     texts: tuple[str, ...] = Field(min_length=1)
     model: str = optional("", "If empty, the worker's configured model is used")
     dimensions: int = optional(0, "If 0, the vectors have the model's size")
+    unscaled: bool = optional(False, "Whether the vectors may have any length, as in Ollama's /api/embeddings")
 
     def digest(self) -> str:
-        first = super().digest() + (repr(self.choices) if self.choices else "")
+        first = super().digest() + (repr(self.choices) if self.choices else "") + ("unscaled" if self.unscaled else "")
         return hashlib.sha256("\0".join((first, *self.texts)).encode()).hexdigest()
 
     @property
@@ -32,7 +38,10 @@ class EmbeddingRequest(TaskRequest):
         return self.model_dump(include={"model", "dimensions"})
 
     def ask(self, backend: Backend, tell: Callable[[str], None]) -> dict[str, Any]:
-        vectors, tokens = backend.embed(self.texts, **self.choices)
+        if self.unscaled and isinstance(backend, Unscaled):
+            vectors, tokens = backend.embed_unscaled(self.texts, self.model)
+        else:
+            vectors, tokens = backend.embed(self.texts, **self.choices)
         return {"vectors": [packed(vector) for vector in vectors], "tokens": tokens}
 
 

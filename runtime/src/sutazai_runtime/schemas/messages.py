@@ -14,6 +14,11 @@ def optional(default: Any, description: str | None = None) -> Any:
     return Field(default=default, description=description, exclude_if=lambda value: value == default)
 
 
+def untagged(model: str) -> str:
+    """A model's name as Ollama compares it."""
+    return model.lower().removesuffix(":latest")
+
+
 class ToolCall(BaseModel):
     model_config = ConfigDict(extra="forbid", frozen=True)
 
@@ -57,3 +62,4 @@ class Chat(BaseModel):
     reasoning_effort: str = optional("")
     raw: bool = optional(False, "Whether the model continues the only message, without a chat template")
     template_arguments: dict[str, Any] = optional({}, "Variables of the chat template")
+    truncate: bool = optional(False, "Whether Ollama may drop the oldest messages that do not fit into the context")

@@ -89,7 +89,8 @@ def _usage_commands(answers: Sequence[Answer]) -> Commands:
     for answer in answers:
         origin, produced_by = answer.keys.origin, answer.value.get(SUBMITTED_AT)
         if origin and produced_by is None and "usage" in answer.value:
-            commands.append(counters.add_command(origin, answer.value["usage"]))
+            used = replace(origin, model=answer.value.get("model", origin.model))  # can be a fallback
+            commands.append(counters.add_command(used, answer.value["usage"]))
         own = produced_by in (None, answer.keys.submitted_at)
         commands += budgets.finish_commands(origin, budgets.charge_for(answer.value) if own else 0)
     return commands

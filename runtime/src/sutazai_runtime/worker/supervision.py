@@ -5,6 +5,7 @@ from __future__ import annotations
 import logging
 import time
 from collections.abc import Callable
+from dataclasses import replace
 from typing import Any
 
 from redis.exceptions import RedisClusterException, RedisError
@@ -32,7 +33,7 @@ class Cancelled(Exception):
 
 class _Supervisor:
     def __init__(self, state: State, keys: TaskKeys, origin: Origin) -> None:
-        self._state, self._keys, self._origin = state, keys, origin
+        self._state, self._keys, self.origin = state, keys, origin
         self._submitted_at = min(keys.submitted_at or time.time(), time.time())
         # The agent has just checked, so a short task needs no request to Redis.
         self._due = self._submitted_at + CHECK_SECONDS
@@ -41,13 +42,18 @@ class _Supervisor:
         if time.time() < self._due:
             return
         try:
-            stops.require_running(self._state.unconfirmed.run(list(stops.READ_COMMAND)), self._origin)
-            past_window = 0 < self._origin.resume_seconds < time.time() - self._submitted_at
+            stops.require_running(self._state.unconfirmed.run(list(stops.READ_COMMAND)), self.origin)
+            past_window = 0 < self.origin.resume_seconds < time.time() - self._submitted_at
             if past_window and self._state.run(presence.cancel_command(self._keys)):
                 raise Cancelled
         except (RedisError, RedisClusterException, OSError) as error:
             log.warning("cannot check in Redis whether the task is still wanted, so it continues: %r", error)
         self._due = time.time() + CHECK_SECONDS
+
+    def fall_back(self, model: str) -> None:
+        """From now on, the stop switch and the usage apply to this model."""
+        self.origin, self._due = replace(self.origin, model=model), 0
+        self.check()
 
 
 def supervised(
@@ -62,7 +68,8 @@ def supervised(
     if keys.origin is None:
         return answered(backend, request, tell)
     call = call or model_call.ModelCall()
-    call.check, call.patient = _Supervisor(state, keys, keys.origin).check, True
+    supervisor = _Supervisor(state, keys, keys.origin)
+    call.check, call.falling_back, call.patient = supervisor.check, supervisor.fall_back, True
     call.check()
     try:
         with model_call.running(call):
@@ -72,4 +79,4 @@ def supervised(
         raise
     # The result comes last, because an erasure looks for the owner at the end.
     counted = {"usage": usage(*call.tokens)} if call.tokens else {}
-    return {"consumer": keys.origin.consumer, "model": keys.origin.model, **counted, **result}
+    return {"consumer": keys.origin.consumer, "model": supervisor.origin.model, **counted, **result}

@@ -11,7 +11,7 @@ from typing_extensions import TypedDict
 from sutazai_runtime.agent.handling import Problem
 from sutazai_runtime.agent.model_api.fields import SamplingBody
 from sutazai_runtime.agent.model_api.generation import Generation, event
-from sutazai_runtime.agent.model_api.output import Part, whole_output
+from sutazai_runtime.agent.model_api.output import Format, Part, whole_output
 from sutazai_runtime.agent.service import Answer
 
 
@@ -84,7 +84,7 @@ class Chunks:
         yield event({"error": problem.openai_error()})
 
 
-class ChatFormat(Chunks):
+class ChatFormat(Chunks, Format):
     def __init__(self, generation: Generation, body: SamplingBody) -> None:
         super().__init__(generation, body, "chatcmpl", "chat.completion.chunk")
 

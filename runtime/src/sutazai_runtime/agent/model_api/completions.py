@@ -11,7 +11,7 @@ from typing_extensions import TypedDict
 from sutazai_runtime.agent.model_api.chat import Chunks, Usage
 from sutazai_runtime.agent.model_api.fields import SAMPLERS, SamplingBody
 from sutazai_runtime.agent.model_api.generation import Generation
-from sutazai_runtime.agent.model_api.output import Part
+from sutazai_runtime.agent.model_api.output import Format, Part
 from sutazai_runtime.agent.service import Answer
 from sutazai_runtime.schemas.messages import Chat, Message
 
@@ -61,7 +61,7 @@ class Completion(TypedDict):
     usage: Usage
 
 
-class CompletionFormat(Chunks):
+class CompletionFormat(Chunks, Format):
     def __init__(self, generation: Generation, body: SamplingBody) -> None:
         super().__init__(generation, body, "cmpl", "text_completion")
 

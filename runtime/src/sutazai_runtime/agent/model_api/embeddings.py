@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Callable
 from http import HTTPStatus
 from typing import Annotated, Any, ClassVar, Literal
 
@@ -18,15 +18,17 @@ from sutazai_runtime.agent.handling import Problem, take
 from sutazai_runtime.agent.idempotency import KEY, identified, occasion_of
 from sutazai_runtime.agent.model_api.errors import refusal
 from sutazai_runtime.agent.model_api.fields import Body
-from sutazai_runtime.agent.model_api.models import model_for
+from sutazai_runtime.agent.model_api.models import model_for, models_named, task_model
 from sutazai_runtime.agent.model_api.submission import answered, repetition_headers, whose
 from sutazai_runtime.agent.parsing import edge_request_id, parsed, validated
 from sutazai_runtime.agent.service import Answer, Service
-from sutazai_runtime.agent.settings import DEFAULT_MODEL, AgentSettings
+from sutazai_runtime.agent.settings import DEFAULT_MODEL, AgentSettings, ServedModel
 from sutazai_runtime.schemas.embedding import EmbeddingRequest, UnkeyedEmbeddingRequest, unpacked
 
 VECTORS_PER_CHUNK = 16
 MAX_DIMENSIONS = 65_536
+# Set in the ASGI scope for Ollama's clients, which can get embeddings from any model.
+ANY_KIND = "sutazai.any_kind"
 
 
 class Embedding(TypedDict):
@@ -64,24 +66,54 @@ class EmbeddingBody(Body):
         return value
 
 
-async def chunks(wanted: EmbeddingBody, answer: Answer, model: str) -> AsyncIterator[bytes]:
-    """The response, a few vectors at a time: as Python floats and as text, a vector takes ten times its stored size."""
+async def vectors_as_json(answer: Answer, item: Callable[[int, str], Any]) -> AsyncIterator[bytes]:
+    """The items of a list, a few at a time: as Python floats and as text, a vector takes ten times its stored size."""
     vectors = answer["vectors"]
-    yield b'{"object":"list","data":['
     for start in range(0, len(vectors), VECTORS_PER_CHUNK):
-        items = [
-            {
-                "object": "embedding",
-                "index": index,
-                "embedding": vector if wanted.encoding_format == "base64" else unpacked(vector),
-            }
-            for index, vector in enumerate(vectors[start : start + VECTORS_PER_CHUNK], start)
-        ]
+        items = [item(*each) for each in enumerate(vectors[start : start + VECTORS_PER_CHUNK], start)]
         yield (b"," if start else b"") + to_json(items, inf_nan_mode="null")[1:-1]
         # Sending does not yield to other requests while the client keeps up.
         await asyncio.sleep(0)
+
+
+async def chunks(wanted: EmbeddingBody, answer: Answer, model: str) -> AsyncIterator[bytes]:
+    def item(index: int, vector: str) -> Embedding:
+        values = vector if wanted.encoding_format == "base64" else unpacked(vector)
+        return {"object": "embedding", "index": index, "embedding": values}
+
+    yield b'{"object":"list","data":['
+    async for chunk in vectors_as_json(answer, item):
+        yield chunk
     usage = {"prompt_tokens": answer["tokens"], "total_tokens": answer["tokens"]}
     yield b'],"model":%b,"usage":%b}' % (to_json(model), to_json(usage))
+
+
+async def embedded(
+    request: Request,
+    wanted: EmbeddingBody,
+    model: ServedModel,
+    settings: AgentSettings,
+    service: Service,
+    unscaled: bool = False,
+) -> Answer:
+    """The successful result of the request's task. Raises Problem."""
+    fields = {
+        "prompt": wanted.input[0],
+        "texts": wanted.input,
+        "dimensions": wanted.dimensions or 0,
+        "unscaled": unscaled,
+    }
+    headers = repetition_headers(request)
+    kind = EmbeddingRequest if headers[KEY] else UnkeyedEmbeddingRequest
+    task = validated({**whose(request), **fields, "model": task_model(wanted.model, model)}, kind)
+    task = identified(task, occasion_of(headers, edge_request_id(request)))
+    result = await service.wait(await take(service, task), task.tenant_id, settings.chat_seconds)
+    answer = await answered(service, task, result, settings.chat_seconds)
+    if "vectors" not in answer:
+        raise Problem(HTTPStatus.CONFLICT, "the task ID is already used by a different request")
+    if not headers[KEY]:
+        service.discard(str(task.task_id), task.tenant_id)
+    return answer
 
 
 def add_embeddings(app: FastAPI, settings: AgentSettings, service: Service) -> None:
@@ -90,19 +122,13 @@ def add_embeddings(app: FastAPI, settings: AgentSettings, service: Service) -> N
         """Returns one vector for each input text. Compatible with the OpenAI API."""
         try:
             wanted = parsed(await body_of(request, settings), EmbeddingBody, settings)
-            model = model_for(settings.models, wanted.model, "embedding")
-            fields = {"prompt": wanted.input[0], "texts": wanted.input, "dimensions": wanted.dimensions or 0}
-            name = "" if wanted.model == DEFAULT_MODEL else model.name
-            headers = repetition_headers(request)
-            kind = EmbeddingRequest if headers[KEY] else UnkeyedEmbeddingRequest
-            task = validated({**whose(request), **fields, "model": name}, kind)
-            task = identified(task, occasion_of(headers, edge_request_id(request)))
-            result = await service.wait(await take(service, task), task.tenant_id, settings.chat_seconds)
-            answer = await answered(service, task, result, settings.chat_seconds)
-            if "vectors" not in answer:
-                raise Problem(HTTPStatus.CONFLICT, "the task ID is already used by a different request")
+            named = models_named(settings.models, wanted.model) if request.scope.get(ANY_KIND) else []
+            model = (
+                named[0]
+                if named and wanted.model != DEFAULT_MODEL
+                else model_for(settings.models, wanted.model, "embedding")
+            )
+            answer = await embedded(request, wanted, model, settings, service)
         except Problem as problem:
             return refusal(problem)
-        if not headers[KEY]:
-            service.discard(str(task.task_id), task.tenant_id)
         return StreamingResponse(chunks(wanted, answer, model.name), media_type="application/json")

@@ -8,20 +8,19 @@ import time
 import uuid
 from collections.abc import AsyncIterator, Mapping
 from http import HTTPStatus
-from typing import Any
+from typing import Any, Protocol
 
 from fastapi import Request
 from fastapi.responses import JSONResponse, Response, StreamingResponse
 
 from sutazai_runtime.agent.handling import Problem, take
 from sutazai_runtime.agent.idempotency import LAST_EVENT, Place, identified, occasion_of
-from sutazai_runtime.agent.model_api.fields import GenerationBody
-from sutazai_runtime.agent.model_api.models import model_for
+from sutazai_runtime.agent.model_api.models import model_for, task_model
 from sutazai_runtime.agent.model_api.output import Format, Streamed
 from sutazai_runtime.agent.model_api.submission import answered, is_library_retry, repetition_headers, whose
 from sutazai_runtime.agent.parsing import edge_request_id, validated
 from sutazai_runtime.agent.service import Answer, Service
-from sutazai_runtime.agent.settings import DEFAULT_MODEL, AgentSettings
+from sutazai_runtime.agent.settings import AgentSettings
 from sutazai_runtime.clients.streaming import Diverged
 from sutazai_runtime.schemas.chat import ChatRequest
 from sutazai_runtime.schemas.messages import Chat, Message
@@ -32,6 +31,14 @@ COMMENT_SECONDS = 10.0
 NO_TEXT = "(no text)"
 # The order of the options is part of a task's digest.
 FIRST_OPTIONS = ("temperature", "top_p", "seed", "stop")
+
+
+class Requested(Protocol):
+    @property
+    def model(self) -> str: ...
+
+    @property
+    def stream(self) -> bool: ...
 
 
 def event(data: Mapping[str, Any]) -> str:
@@ -69,7 +76,7 @@ class Generation:
 
     @classmethod
     async def of(
-        cls, request: Request, body: GenerationBody, chat: Chat, settings: AgentSettings, service: Service
+        cls, request: Request, body: Requested, chat: Chat, settings: AgentSettings, service: Service
     ) -> Generation:
         """Raises Problem for an invalid request."""
         headers = repetition_headers(request)
@@ -79,7 +86,7 @@ class Generation:
         model = model_for(settings.models, body.model, "chat")
         if not model.images and any(message.images for message in chat.messages):
             raise Problem(HTTPStatus.BAD_REQUEST, f"the model '{model.name}' does not accept images", param="model")
-        name, messages = "" if body.model == DEFAULT_MODEL else model.name, with_one_system_message(chat.messages)
+        name, messages = task_model(body.model, model), with_one_system_message(chat.messages)
         chat = chat.model_copy(update={"model": name, "messages": messages, "stream": body.stream})
         task = validated({**owner, "prompt": chat.messages[-1].content or NO_TEXT, "chat": chat}, ChatRequest)
         if not body.stream and is_library_retry(request) and (earlier := await service.take_abandoned(task)):
@@ -88,9 +95,9 @@ class Generation:
 
     async def respond(self, service: Service, output: Format) -> Response:
         if not self._task.chat.stream:
-            return JSONResponse(
-                output.whole(await answered(service, self._task, await self._result(service), self._seconds))
-            )
+            answer = await answered(service, self._task, await self._result(service), self._seconds)
+            fallback = {"model": answer["model"]} if answer.get("model", self.model) != self.model else {}
+            return JSONResponse({**output.whole(answer), **fallback})
         since = 0.0
         if not (self._resumed and service.keeps_tasks):
             since = time.time()
@@ -111,7 +118,7 @@ class Generation:
                 yield each
 
         headers = {"Cache-Control": "no-cache", "X-Accel-Buffering": "no"}
-        return StreamingResponse(stream(), media_type="text/event-stream", headers=headers)
+        return StreamingResponse(stream(), media_type=output.media_type, headers=headers)
 
     async def _result(self, service: Service) -> Answer | None:
         """If the request is rejected, disconnects or times out, the client's next retry gets the same task."""
@@ -133,7 +140,7 @@ class Generation:
             yield unsent
             unsent = ""
         try:
-            async for text in self._output(service, Streamed(self.task_id, output, place)):
+            async for text in self._output(service, Streamed(self.task_id, output, place), output):
                 yield unsent + text
                 unsent = ""
         except Diverged as error:
@@ -143,7 +150,7 @@ class Generation:
                 raise
             yield "".join(output.error(problem))
 
-    async def _output(self, service: Service, streamed: Streamed) -> AsyncIterator[str]:
+    async def _output(self, service: Service, streamed: Streamed, output: Format) -> AsyncIterator[str]:
         sent_at, result = time.monotonic(), None
         async for found in service.follow(str(self.task_id), self._task, self._seconds):
             if not isinstance(found, str):
@@ -152,6 +159,6 @@ class Generation:
                 yield events
                 sent_at = time.monotonic()
             elif time.monotonic() - sent_at > COMMENT_SECONDS:
-                yield ": wait\n\n"
+                yield output.pause()
                 sent_at = time.monotonic()
         yield "".join(streamed.end(await answered(service, self._task, result, self._seconds)))

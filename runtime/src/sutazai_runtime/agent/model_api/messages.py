@@ -12,7 +12,7 @@ from sutazai_runtime.agent.handling import Problem
 from sutazai_runtime.agent.model_api.errors import anthropic_error
 from sutazai_runtime.agent.model_api.generation import Generation, event
 from sutazai_runtime.agent.model_api.messages_body import MessagesBody
-from sutazai_runtime.agent.model_api.output import Part, whole_output
+from sutazai_runtime.agent.model_api.output import Format, Part, whole_output
 from sutazai_runtime.agent.service import Answer
 
 Json = dict[str, Any]
@@ -58,7 +58,7 @@ def _ending(answer: Answer) -> tuple[str, dict[str, int]]:
     return STOP_REASONS.get(answer["finish_reason"], "end_turn"), usage
 
 
-class MessagesFormat:
+class MessagesFormat(Format):
     def __init__(self, generation: Generation, _body: MessagesBody) -> None:
         self._task_id = generation.task_id
         self._started = AnthropicResponse(

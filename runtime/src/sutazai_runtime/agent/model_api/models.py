@@ -16,6 +16,7 @@ from sutazai_runtime.agent.handling import Problem
 from sutazai_runtime.agent.model_api.errors import refusal
 from sutazai_runtime.agent.parsing import quoted
 from sutazai_runtime.agent.settings import DEFAULT_MODEL, Kind, ServedModel, default_model
+from sutazai_runtime.schemas.messages import untagged
 
 
 class Model(TypedDict):
@@ -36,15 +37,26 @@ def not_found(name: str) -> Problem:
     return Problem(HTTPStatus.NOT_FOUND, detail, code="model_not_found", param="model")
 
 
+def models_named(models: Sequence[ServedModel], name: str) -> list[ServedModel]:
+    """Also accepts the other spellings that Ollama does."""
+    exact = [model for model in models if name in model.names]
+    return exact or [model for model in models if untagged(name) in map(untagged, model.names)]
+
+
 def model_for(models: Sequence[ServedModel], name: str, kind: Kind) -> ServedModel:
-    if name == DEFAULT_MODEL:
+    if untagged(name) == DEFAULT_MODEL:
         return default_model(models, kind)
-    named = [model for model in models if name in model.names]
+    named = models_named(models, name)
     if found := next((model for model in named if model.kind == kind), None):
         return found
     if named:
         raise Problem(HTTPStatus.BAD_REQUEST, f"the model '{name}' is no {kind} model", param="model")
     raise not_found(name)
+
+
+def task_model(requested: str, model: ServedModel) -> str:
+    """The name that a task carries. If it is empty, the worker uses its configured model."""
+    return "" if untagged(requested) == DEFAULT_MODEL else model.name
 
 
 def add_models(app: FastAPI, models: Sequence[ServedModel], consumers: Consumers) -> None:
@@ -66,4 +78,5 @@ def add_models(app: FastAPI, models: Sequence[ServedModel], consumers: Consumers
     @app.get("/v1/models/{model:path}", summary="Get a model", response_model=Model)
     async def get_model(model: str) -> Response:
         """Returns one entry of the list."""
-        return JSONResponse(listed[model]) if model in visible() else refusal(not_found(model))
+        found = visible().get(model) or visible().get(model.removesuffix(":latest"))
+        return JSONResponse(found) if found else refusal(not_found(model))

@@ -28,7 +28,13 @@ class Part:
 
 
 class Format(Protocol):
-    """A route's response body, and the server-sent events of its stream."""
+    """A route's response body, and the events of its stream."""
+
+    media_type: str = "text/event-stream"
+
+    def pause(self) -> str:
+        """Keeps a silent stream open."""
+        return ": wait\n\n"
 
     def whole(self, answer: Answer) -> Mapping[str, Any]: ...
 

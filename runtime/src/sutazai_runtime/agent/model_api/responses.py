@@ -11,7 +11,7 @@ from typing_extensions import TypedDict
 
 from sutazai_runtime.agent.handling import Problem
 from sutazai_runtime.agent.model_api.generation import Generation, event
-from sutazai_runtime.agent.model_api.output import Part, whole_output
+from sutazai_runtime.agent.model_api.output import Format, Part, whole_output
 from sutazai_runtime.agent.model_api.responses_body import ResponsesBody
 from sutazai_runtime.agent.service import Answer
 
@@ -48,7 +48,7 @@ def _content(part: Part, text: str) -> Json:
     return {"type": "output_text", "text": text, "annotations": [], "logprobs": []}
 
 
-class ResponsesFormat:
+class ResponsesFormat(Format):
     """A resumed stream repeats all events except the deltas."""
 
     def __init__(self, generation: Generation, body: ResponsesBody) -> None:

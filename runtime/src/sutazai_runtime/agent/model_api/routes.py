@@ -1,4 +1,4 @@
-"""Adds the routes of OpenAI's and Anthropic's APIs to the agent."""
+"""Adds the routes of OpenAI's, Anthropic's and Ollama's APIs to the agent."""
 
 from __future__ import annotations
 
@@ -22,6 +22,7 @@ from sutazai_runtime.agent.model_api.generation import Generation
 from sutazai_runtime.agent.model_api.messages import AnthropicResponse, MessagesFormat
 from sutazai_runtime.agent.model_api.messages_body import MessagesBody
 from sutazai_runtime.agent.model_api.models import add_models
+from sutazai_runtime.agent.model_api.ollama.routes import add_ollama
 from sutazai_runtime.agent.model_api.output import Format
 from sutazai_runtime.agent.model_api.responses import ModelResponse, ResponsesFormat
 from sutazai_runtime.agent.model_api.responses_body import ResponsesBody
@@ -75,3 +76,4 @@ def add_model_api(app: FastAPI, settings: AgentSettings, service: Service, consu
 
     add_models(app, settings.models, consumers)
     add_embeddings(app, settings, service)
+    add_ollama(app, settings, service, consumers, BODIES)

@@ -8,6 +8,7 @@ import time
 from collections import deque
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, TypeVar
+from urllib.parse import quote
 
 import httpx
 
@@ -16,15 +17,19 @@ from sutazai_runtime.clients.host_client import HostClient
 from sutazai_runtime.clients.models.interruptible import InterruptibleTransport
 from sutazai_runtime.clients.models.servers import Busy, MalformedCall, ModelServers, error_for
 from sutazai_runtime.core import tracing
-from sutazai_runtime.core.errors import InvalidRequest, Refused, Unavailable
-from sutazai_runtime.core.settings import InferenceSettings
-from sutazai_runtime.schemas.messages import Chat
+from sutazai_runtime.core.errors import InvalidRequest, NoServer, Refused, Unavailable
+from sutazai_runtime.core.settings import InferenceSettings, ModelSettings
+from sutazai_runtime.schemas.messages import Chat, untagged
 from sutazai_runtime.schemas.task import MemoryStore
 
 Found = TypeVar("Found")
 INCOMPLETE = "the model server closed the stream before the output was complete"
 # With this header, the proxy in front of a model server sends FULL instead of queueing the request.
 NO_QUEUE, FULL = {"X-Sutazai-No-Queue": "1"}, (429, "busy")
+# In HAProxy's own 503. A request without a fallback waits for the server to return.
+PROXY_WITHOUT_SERVER = "No server is available"
+# The proxy has a queue for each model. It reads only the start of a body.
+MODEL_HEADER = "X-Sutazai-Model"
 FIRST_PAUSE_SECONDS, LONGEST_PAUSE_SECONDS = 0.1, 2.0
 
 
@@ -70,11 +75,14 @@ class ModelClient:
     #: The start of each request's path.
     _prefix = ""
 
-    def __init__(self, settings: InferenceSettings, memory: MemoryStore | None = None) -> None:
+    def __init__(
+        self, settings: InferenceSettings, memory: MemoryStore | None = None, model: ModelSettings | None = None
+    ) -> None:
         self.model, self._url, self.memory = settings.model, httpx.URL(settings.url), memory
         self.embedding_model = settings.embedding_model or settings.model
         self._settings = settings
-        self._servers = ModelServers(settings.url)
+        self._servers = ModelServers(settings.url, model.addresses if model else ())
+        self._has_fallback = bool(model and model.fallback)
         self._client = HostClient(settings, settings.url.startswith("https:"), InterruptibleTransport)
 
     def chat(self, chat: Chat, tell: Callable[[str], None]) -> dict[str, Any]:
@@ -108,11 +116,15 @@ class ModelClient:
     @contextlib.contextmanager
     def _asked(self, path: str, body: Mapping[str, Any]) -> Iterator[httpx.Response]:
         """A successful response whose body has not been read."""
+        has_started = False
         try:
             with contextlib.ExitStack() as stack:
-                yield self._answer_when_ready(stack, path, body)
+                response = self._answer_when_ready(stack, path, body)
+                has_started = True
+                yield response
         except (httpx.HTTPError, OSError) as error:
-            raise Unavailable(f"the model server at {self._url} is unreachable: {error!r}") from error
+            kind = Unavailable if has_started or isinstance(error, httpx.ReadTimeout) else NoServer
+            raise kind(f"the model server at {self._url} is unreachable: {error!r}") from error
 
     def _answer_when_ready(self, stack: contextlib.ExitStack, path: str, body: Mapping[str, Any]) -> httpx.Response:
         """Waits in this worker, because a retry through RabbitMQ would put the task behind all others."""
@@ -124,6 +136,8 @@ class ModelClient:
             except Busy as error:
                 if time.monotonic() + pause > deadline:
                     raise Unavailable(str(error)) from error
+            except Unavailable as error:
+                raise NoServer(str(error)) from error
             call.paused = True
             time.sleep(pause)
             call.check()
@@ -135,6 +149,7 @@ class ModelClient:
         api, content = self._client.current(), json.dumps(body, allow_nan=False).encode()
         headers = {"Host": self._url.netloc.decode(), "Content-Type": "application/json"}
         headers |= self._authorization() | tracing.passed_on()
+        headers[MODEL_HEADER] = quote(untagged(str(body.get("model", ""))), safe="")
         call = model_call.current()
         call.route = call.route or conversation_of(body)
         addresses = self._servers.in_order(call.route if self._settings.prefix_routing else "")
@@ -173,5 +188,7 @@ class ModelClient:
                 problem = error_for(answer.status_code, text, path)
                 if isinstance(problem, Refused):
                     raise problem
+                if self._has_fallback and PROXY_WITHOUT_SERVER in text:
+                    problem = Unavailable(str(problem))
                 busy = problem if isinstance(problem, Busy) else busy
         raise busy or problem

@@ -20,6 +20,7 @@ from sutazai_runtime.schemas.parts import REASONING, keys_of_call
 from sutazai_runtime.schemas.task import TaskRequest
 
 # Otherwise Ollama drops the start of a prompt that does not fit into the context, also to make room for more output.
+# From Ollama 0.30, a request with another value of `shift` reloads the model.
 WHOLE = {"truncate": False, "shift": False}
 # Ollama ends a stream without `done` after this many equal tokens.
 REPEATED_TOKENS = 31
@@ -67,6 +68,7 @@ class HttpBackend(OllamaEmbeddings):
             "options": {"num_predict": self._settings.default_max_tokens, **chat.options},
             "stream": True,
             **WHOLE,
+            "truncate": chat.truncate,
         }
         if chat.raw:
             return self._remaining(

@@ -54,6 +54,13 @@ class OllamaEmbeddings(ModelClient):
         model = self.embedding_model
         return model_call.counted(*self._vectors(self._prepared(texts, model), model, truncate=False))
 
+    def embed_unscaled(self, texts: Sequence[str], model: str = "") -> Embedded:
+        """An application compares these with vectors that it has stored, so nothing is changed. Ollama counts no tokens here."""
+        bodies = ({"model": model or self.embedding_model, "prompt": text} for text in texts)
+        return [
+            self._read("/api/embeddings", body, lambda found: [*map(float, found["embedding"])]) for body in bodies
+        ], 0
+
     def _truncated(self, text: str, model: str, dimensions: int) -> Embedded:
         try:
             return self._vectors([text], model, dimensions)

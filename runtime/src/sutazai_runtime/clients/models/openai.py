@@ -17,7 +17,7 @@ from sutazai_runtime.clients.models.client import (
     stream_error,
 )
 from sutazai_runtime.core.errors import TooLong, Unavailable
-from sutazai_runtime.core.settings import InferenceSettings
+from sutazai_runtime.core.settings import InferenceSettings, ModelSettings
 from sutazai_runtime.schemas.chat import Output
 from sutazai_runtime.schemas.messages import ANY_OBJECT, Chat, Message
 from sutazai_runtime.schemas.parts import REASONING, TEXT, keys_of_call
@@ -27,8 +27,10 @@ from sutazai_runtime.schemas.task import MemoryStore, TaskRequest
 class OpenAiBackend(ModelClient):
     name = "openai"
 
-    def __init__(self, settings: InferenceSettings, memory: MemoryStore | None = None) -> None:
-        super().__init__(settings, memory)
+    def __init__(
+        self, settings: InferenceSettings, memory: MemoryStore | None = None, model: ModelSettings | None = None
+    ) -> None:
+        super().__init__(settings, memory, model)
         self._prefix = self._url.path.rstrip("/")
 
     def generate(self, request: TaskRequest) -> str:

@@ -9,7 +9,7 @@ import socket
 import threading
 import time
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from urllib.parse import urlsplit
 
 from sutazai_runtime.core.errors import InvalidRequest, Refused, TooLong, Unavailable
@@ -77,10 +77,10 @@ def error_for(status: int, text: str, path: str = "") -> Refused | Unavailable:
 
 
 class ModelServers:
-    """Those that the name in `url` leads to."""
+    """The servers that the name in `url` resolves to. `only` limits them to those that have a model."""
 
-    def __init__(self, url: str) -> None:
-        parts = urlsplit(url)
+    def __init__(self, url: str, only: Sequence[str] = ()) -> None:
+        parts, self._only = urlsplit(url), list(only)
         self.host, self.port = parts.hostname or "", parts.port or (443 if parts.scheme == "https" else 80)
         self._lock = threading.Lock()
         self._addresses: list[str] = []
@@ -91,7 +91,9 @@ class ModelServers:
     def _look_up(self) -> list[str]:
         if time.monotonic() > self._known_until:
             found = socket.getaddrinfo(self.host, self.port, type=socket.SOCK_STREAM)
-            self._addresses = sorted({str(each[4][0]) for each in found})
+            addresses = sorted({str(each[4][0]) for each in found})
+            # A DNS response can omit healthy servers.
+            self._addresses = [each for each in addresses if not self._only or each in self._only] or self._only
             self._known_until = time.monotonic() + KNOWN_SECONDS
         return self._addresses
 

@@ -186,6 +186,20 @@ def test_listed_permissions_must_cover_the_enabled_features(
     assert [phrase in text for phrase, text in zip(denied, texts, strict=True)] == [True] * len(denied)
 
 
+def test_the_queues_of_models_count_for_permissions_and_the_consumer_timeout(tmp_path: Path) -> None:
+    user = {
+        "name": "celery",
+        "password": "{{ celery_rabbitmq_password }}",
+        "permissions": [{"vhost": "/", "read": NARROW}],
+    }
+    models = {"celery_inference_backend": "http", "celery_inference_url": "http://10.20.0.9:11434"}
+    models |= {"celery_inference_model": "small", "celery_models": [{"name": "small"}, {"name": "large"}]}
+    broker = {"celery_rabbitmq_user": "celery", "rabbitmq_users": [user], "rabbitmq_consumer_timeout_seconds": 1800}
+    problems, _warnings = found(tmp_path, workers(**broker, **models))
+    text = " ".join(problem.what for problem in problems)
+    assert "read permission for model.small" in text and "The pool inference has 2 queues" in text, text
+
+
 def test_the_same_problem_on_many_hosts_is_reported_once() -> None:
     plans, results = platform()
     for result in results.values():

@@ -1,0 +1,1 @@
+"""Ollama's own API, below /v1/ollama."""
