@@ -33,7 +33,9 @@ def evaluate(replica, expression: str):
     node, container = replica
     return json.loads(
         node.run(
-            f"docker exec --interactive {container} python -", stdin=CLIENT.format(expression=expression), seconds=900
+            f"docker exec --interactive --workdir=/srv {container} python -",
+            stdin=CLIENT.format(expression=expression),
+            seconds=900,
         )
     )
 
