@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 
+import httpx
 import pytest
 from scripted_models import ScriptedServer, ollama
 from servers_here import served
@@ -121,3 +122,18 @@ def test_only_the_hosts_with_the_model_get_requests(monkeypatch, only, expected)
     found = [(0, 0, 0, "", (address, 1)) for address in ("10.0.0.1", "10.0.0.2")]
     monkeypatch.setattr("socket.getaddrinfo", lambda *_arguments, **_options: found)
     assert ModelServers("https://ollama.service.consul", only).in_order() == expected
+
+
+def test_an_embedding_waits_for_any_free_host_instead_of_in_the_queue_of_one(scripted, monkeypatch):
+    monkeypatch.setattr(ModelServers, "in_order", lambda *_arguments: ["127.0.0.1"] * 2)
+    send, waits_at_host = httpx.Client.send, []
+
+    def recorded(client, request, **options):
+        waits_at_host.append("X-Sutazai-No-Queue" not in request.headers)
+        return send(client, request, **options)
+
+    monkeypatch.setattr(httpx.Client, "send", recorded)
+    scripted.script(*[(429, "busy")] * 3, (200, '{"embeddings": [[0.5]]}'))
+    with model_call.running(model_call.ModelCall(patient=True)):
+        assert scripted.backend().embed(["a"])[0] == [[0.5]]
+    assert waits_at_host == [False] * 4

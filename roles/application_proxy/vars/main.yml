@@ -11,13 +11,15 @@ __application_proxy_agents_have_models: >-
   {%- set manager = hostvars[groups['swarm_managers'][0]] if groups['swarm_managers'] | default([]) else {} -%}
   {%- set served = query('sutazai.platform.models') | selectattr('group', 'eq', 'ollama') | list -%}
   {%- set offered = manager.agent_models | default(served) | map(attribute='name') | intersect(served | map(attribute='name')) -%}
-  {%- set installed = groups['ollama'] | default([]) | map('extract', hostvars, 'ollama_models') | select('defined') | flatten | map(attribute='name') | list -%}
+  {%- set installed = groups['ollama'] | default([]) | map('extract', hostvars, 'ollama_models') | select('defined') | flatten
+                      | map(attribute='name') | list -%}
   {{ application_proxy_servers.fabio | default([]) | length > 0 and manager.agent_execution | default('queue') == 'queue'
      and 'urlprefix-/v1' in manager.agent_tags | default(['urlprefix-/v1']) and offered | length > 0 and installed | difference(offered) | length == 0 }}
 __application_proxy_uses_agents: "{{ 'ollama' in __application_proxy_stores and not application_proxy_ollama_direct | bool }}"
 # An application's tenant is this number plus its slot.
 __application_proxy_first_tenant: 2147480000
 __application_proxy_identity_key: "{{ query('sutazai.platform.identity_keys') | first }}"
+__application_proxy_fingerprint: "{{ __application_proxy_identity_key | sutazai.platform.key_fingerprint }}"
 __application_proxy_listeners: "{{ lookup('sutazai.platform.template', 'stores.cfg.j2') }}"
 # Identifies the configuration that the running process has loaded. It also makes a change of the script reload the proxy.
 __application_proxy_digest: "{{ (__application_proxy_listeners ~ __application_proxy_script) | hash('sha256') }}"
@@ -27,7 +29,7 @@ __application_proxy_settings: |
       mode http
       bind 127.0.0.1:{{ application_proxy_status_port | int }}
   {% if __application_proxy_uses_agents %}
-      http-request return status 200 content-type text/plain string {{ __application_proxy_identity_key | sutazai.platform.key_fingerprint }} if { path /identity }
+      http-request return status 200 content-type text/plain string {{ __application_proxy_fingerprint }} if { path /identity }
   {% endif %}
       http-request set-var(txn.configuration) str({{ __application_proxy_digest }})
       http-request set-var(txn.backends) str(:{{ __application_proxy_backends | join(':') }})

@@ -60,7 +60,8 @@ __celery_key_files: >-
   {%- for model in __celery_models if model.server.api_key is defined -%}
   {%- set _ = files.append({'path': __celery_keys ~ '/' ~ model.slug, 'content': model.server.api_key, 'owner': __celery_user, 'mode': '0600'}) -%}
   {%- endfor -%}
-  {{ [{'path': __celery_keys, 'state': 'directory', 'group': __celery_user, 'mode': '0750'}] + files if files else [{'path': __celery_keys, 'state': 'absent'}] }}
+  {{ [{'path': __celery_keys, 'state': 'directory', 'group': __celery_user, 'mode': '0750'}] + files if files
+     else [{'path': __celery_keys, 'state': 'absent'}] }}
 __celery_chat_models: "{{ __celery_models | selectattr('kind', 'eq', 'chat') | map(attribute='name') | list }}"
 __celery_bad_fallbacks: >-
   {%- set names = [] -%}

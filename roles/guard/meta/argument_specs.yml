@@ -58,6 +58,10 @@ argument_specs:
               C(X-Sutazai-No-Queue) set to C(1) gets HTTP 429 immediately. A client that disconnects frees its slot.
             type: bool
             default: false
+          slots:
+            description: Replaces O(main:guard_parallel) for the rule's queue, unless it is V(0). Rules that share a queue need the same number.
+            type: int
+            default: 0
           queue_name:
             description: Name of a separate queue with its own slots. Queued rules with the same port and name share a queue.
             type: str

@@ -25,13 +25,17 @@ __ollama_probe: >-
      if __ollama_probe_models[0] in __ollama_sizing.generating_models else {'path': '/api/embed', 'body': {'model': __ollama_probe_models[0], 'input': '1'} } }}
 __ollama_managed_environment:
   [HOME, OLLAMA_HOST, OLLAMA_MODELS, OLLAMA_NUM_PARALLEL, OLLAMA_CONTEXT_LENGTH, OLLAMA_KEEP_ALIVE, OLLAMA_NO_CLOUD, OLLAMA_NOPRUNE]
+# Ollama computes one request at a time. The second slot keeps it busy.
+__ollama_embedding_slots: 2
 # What needs a model, and what tells which there are. Other calls change models, which only this role does.
 __ollama_platform_rules:
   - {path: /api/generate, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}", queued: true}
   - {path: /api/chat, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}", queued: true}
-  - {path: /api/embed, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}", queued: true, queue_name: embed}
+  - {path: /api/embed, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}", queued: true, queue_name: embed,
+     slots: "{{ __ollama_embedding_slots }}"}
   - {path: /v1/chat/completions, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}", queued: true}
-  - {path: /v1/embeddings, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}", queued: true, queue_name: embed}
+  - {path: /v1/embeddings, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}", queued: true, queue_name: embed,
+     slots: "{{ __ollama_embedding_slots }}"}
   - {path: /api/version, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}"}
   - {path: /api/tags, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}"}
   - {path: /api/ps, port: "{{ __ollama_local_port }}", hosts: true, host_groups: "{{ __ollama_client_groups }}"}
@@ -51,7 +55,8 @@ __ollama_model_rules: >-
   {%- for names, paths in [(generating, ['/api/generate', '/api/chat']), (embedding, ['/api/embed'])] -%}
   {%- for name, path in names[1:] | product(paths) -%}
   {%- set _ = rules.append({'path': path, 'model': name | lower | regex_replace(':latest$', ''), 'port': __ollama_local_port, 'hosts': true,
-                            'host_groups': __ollama_client_groups, 'queued': true, 'queue_name': name | regex_replace('[^A-Za-z0-9_.:-]', '_')}) -%}
+                            'host_groups': __ollama_client_groups, 'queued': true, 'slots': __ollama_embedding_slots if path == '/api/embed' else 0,
+                            'queue_name': name | regex_replace('[^A-Za-z0-9_.:-]', '_')}) -%}
   {%- endfor -%}
   {%- endfor -%}
   {{ rules }}

@@ -57,6 +57,7 @@ def test_a_second_chat_model_has_its_own_slots_in_the_proxy():
     guard = Role("guard", host, guard_name="ollama", guard_port=11435, guard_rules=rules)
     text = guard.expression("{{ lookup('sutazai.platform.template', 'guard.cfg.j2') }}")
     assert "int(2) if { path_beg /api/chat } { req.hdr(x-sutazai-model) -m str org%2Fcoder%3A7b } " in text
+    assert "127.0.0.1:11434 maxconn 2\n" in text.partition("backend queue-11434-embed\n")[2].partition("backend")[0]
     assert "use_backend queue-11434-Org_Coder:7b if { var(txn.rule) -m int 2 }" in text
 
 

@@ -145,7 +145,7 @@ class ModelClient:
             pause = min(2 * pause, LONGEST_PAUSE_SECONDS)
 
     def _answer(self, stack: contextlib.ExitStack, path: str, body: Mapping[str, Any]) -> httpx.Response:
-        """The response of the first server with a free slot. If all are full, the request waits in a server's queue."""
+        """The response of the first server with a free slot. If all are full, a chat waits in a server's queue."""
         api, content = self._client.current(), json.dumps(body, allow_nan=False).encode()
         headers = {"Host": self._url.netloc.decode(), "Content-Type": "application/json"}
         headers |= self._authorization() | tracing.passed_on()
@@ -156,6 +156,8 @@ class ModelClient:
         attempts = deque((address, len(addresses) == 1) for address in addresses)
         problem: Exception = Unavailable(f"no model server found at {self._url.host}")
         busy: Busy | None = None
+        # One long text can occupy a host for minutes. Its queue would collect all workers, while the other hosts are idle.
+        polls = call.patient and path.startswith("/api/embed")
         while attempts:
             address, may_queue = attempts.popleft()
             request = api.build_request(
@@ -183,7 +185,7 @@ class ModelClient:
                     stack.push(attempt.pop_all())
                     return answer
                 text = answer.read().decode(errors="replace")
-                if (answer.status_code, text) == FULL and not may_queue:
+                if (answer.status_code, text) == FULL and not may_queue and not polls:
                     attempts.append((address, True))
                 problem = error_for(answer.status_code, text, path)
                 if isinstance(problem, Refused):
