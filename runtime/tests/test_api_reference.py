@@ -13,6 +13,7 @@ from test_agent_http import Recorded, ask
 from sutazai_runtime.agent import tasks_pb2
 from sutazai_runtime.agent.http import Health, create_http
 from sutazai_runtime.agent.model_api import routes
+from sutazai_runtime.agent.model_api.ollama import bodies
 from sutazai_runtime.agent.rpc_access import CODES
 from sutazai_runtime.agent.settings import AgentSettings
 from sutazai_runtime.schemas.erasure import Scope
@@ -31,6 +32,12 @@ ROUTES = sorted(f"{method} {route.path_format}" for route in APP.routes for meth
 BODIES = {
     "/v1/tasks": RecallRequest,
     **routes.BODIES,
+    "/v1/ollama/api/chat": bodies.OllamaChatBody,
+    "/v1/ollama/api/generate": bodies.OllamaGenerateBody,
+    "/v1/ollama/api/embed": bodies.OllamaEmbedBody,
+    "/v1/ollama/api/embeddings": bodies.OllamaEmbeddingsBody,
+    "/v1/ollama/api/show": bodies.NamedBody,
+    "/v1/ollama/api/pull": bodies.NamedBody,
     "/v1/memory/passages": StoreRequest,
     "/v1/memory/search": SearchRequest,
     "/v1/memory/forget": ForgetRequest,

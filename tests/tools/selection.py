@@ -84,7 +84,7 @@ TABLE = (
         partition_worker:dead_letter partition_worker:wait_for_redis partitioning_broker history_servers
         tasks_broker:killed_worker tasks_broker:queue_is_missing tasks_broker:its_certificate
         redis_copier_gates
-        budgets:while_the_master_fails budgets:needs_the_replica sentinel:before_a_replica_has_it
+        budgets:while_the_master_fails budgets:needs_the_replica budgets:shares_its_tokens sentinel:before_a_replica_has_it
         """,
     ),
     (
