@@ -10,10 +10,12 @@ import hashlib
 import hmac
 import json
 import os
+import re
 import time
 import uuid
 from collections.abc import Callable, Collection, Iterator
 from dataclasses import dataclass
+from pathlib import Path
 
 import pytest
 from cryptography.hazmat.primitives.asymmetric import ec
@@ -242,7 +244,9 @@ def send_each(endpoint: Endpoint, to: Listener, variants: dict[str, Headers], cr
 
 def test_the_matrix_has_every_endpoint(backends):
     path = "/v1/openapi.json"
-    offered = {("GET", path)}
+    # The OpenAPI description omits Ollama's routes. The runtime's tests compare this page with the agent.
+    page = (Path(__file__).resolve().parents[2] / "docs/lookup/api.md").read_text(encoding="utf-8")
+    offered = {("GET", path), *re.findall(r"^\| `([A-Z]+) (/v1/ollama/\S+)` \|", page, re.M)}
     for agent in (backends.tasks, backends.history):
         paths = json.loads(agent.send("GET", path, [(IDENTITY, signed("GET", path))])[1])["paths"]
         offered |= {(method.upper(), template) for template, methods in paths.items() for method in methods}

@@ -28,7 +28,7 @@ __celery_plan_settings:
     total: "{{ celery_model_slots }}"
     maximum: "{{ celery_model_slots_concurrency_maximum }}"
     models: "{{ __celery_models }}"
-    responses: "{{ __celery_slot_responses[:__celery_slot_urls | length] }}"
+    responses: "{{ __celery_slot_responses[: __celery_slot_urls | length] }}"
     by_url: "{{ dict(__celery_all_slot_urls | zip(__celery_slot_responses)) }}"
     deployed: >-
       {%- set found = {} -%}
