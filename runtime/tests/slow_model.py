@@ -70,10 +70,12 @@ class SlowModel:
 
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
-        self.start()
+        self.start(405 if self.path in ("/api/chat", "/api/generate") else 200)
         self.send({"version": "0.24.0", "models": []})
 
     def do_POST(self):
+        if self.headers["Expect"]:
+            self.wfile.write(b"HTTP/1.1 100 Continue\r\n\r\n")
         model, body = self.server.model, json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         if error := model.error():
             self.start(error[0])

@@ -4,15 +4,20 @@ from __future__ import annotations
 
 import http.server
 import json
+import select
 import socket
 import ssl
 import threading
+import time
 import types
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from servers_here import wait_for
 
 from sutazai_runtime import inference as model
 from sutazai_runtime.clients.models import servers as model_servers
+from sutazai_runtime.clients.models import vacancy
 from sutazai_runtime.core.settings import InferenceSettings
 from sutazai_runtime.schemas.messages import Chat, Message
 from tests.integration import redis_servers
@@ -28,8 +33,15 @@ class Server:
     def __init__(self, address: str, port: int, context: ssl.SSLContext | None = None) -> None:
         self.status, self.asked, self.hosts, self.clients = 200, 0, set[str](), list[str]()
         self.full, outer = False, self
+        #: Where requests wait: in the "queue", or while the model reads the "prompt".
+        self.holds, self.held, self.probes = "", 0, 0
 
         class Handler(http.server.BaseHTTPRequestHandler):
+            def do_GET(self):
+                outer.probes += 1
+                self.send_response(429 if outer.full else 405)
+                self.end_headers()
+
             def do_POST(self):
                 self.rfile.read(int(self.headers["Content-Length"]))
                 if outer.full and self.headers["X-Sutazai-No-Queue"]:
@@ -37,6 +49,12 @@ class Server:
                     self.end_headers()
                     self.wfile.write(b"busy")
                     return
+                if outer.holds == "prompt" and self.headers["Expect"]:
+                    self.wfile.write(b"HTTP/1.1 100 Continue\r\n\r\n")
+                outer.held += 1
+                while outer.holds:
+                    if select.select([self.connection], [], [], 0.02)[0]:
+                        return
                 outer.asked += 1
                 outer.hosts.add(self.headers["Host"])
                 if context:
@@ -133,6 +151,23 @@ def test_a_request_takes_a_free_slot_and_queues_only_if_there_is_none(pool):
     assert {host_of(backend, f"Topic {number}") for number in range(10)} == {"127.0.0.2"}
     servers[1].full = True
     assert [host_of(backend, f"Topic {number}") for number in range(10)] == home
+
+
+@pytest.mark.parametrize(("holds", "generated"), [("queue", [0, 1]), ("prompt", [1, 0])])
+def test_a_request_moves_to_a_host_that_becomes_free_unless_it_has_started(pool, monkeypatch, holds, generated):
+    backend, (first, second) = pool
+    backend = model.HttpBackend(backend._settings.model_copy(update={"timeout_seconds": 60}))
+    monkeypatch.setattr(vacancy, "PROBE_SECONDS", 0)
+    first.full, second.full, first.holds = True, True, holds
+    with backend._servers.asking("127.0.0.2"), ThreadPoolExecutor() as threads:
+        result = threads.submit(backend.generate, REQUEST)
+        wait_for(lambda: second.probes > 2 if holds == "queue" else first.held, "the request does not wait", 60)
+        second.full = False
+        if holds == "prompt":
+            time.sleep(1.5)
+            first.holds = ""
+        result.result()
+    assert [first.asked, second.asked] == generated and first.held == 1
 
 
 def test_a_question_that_no_server_takes_isnt_asked_twice(pool):

@@ -12,6 +12,8 @@ from dataclasses import dataclass
 class ModelCall:
     #: Called several times a second while the model works. An exception ends the call.
     check: Callable[[], None] = lambda: None
+    #: Like `check`, until the first byte of the current request's response.
+    while_queued: Callable[[], None] | None = None
     #: The text that earlier attempts have streamed.
     streamed: str = ""
     #: Called when a model server starts its response.

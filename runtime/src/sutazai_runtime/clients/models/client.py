@@ -16,6 +16,7 @@ from sutazai_runtime.clients import model_call
 from sutazai_runtime.clients.host_client import HostClient
 from sutazai_runtime.clients.models.interruptible import InterruptibleTransport
 from sutazai_runtime.clients.models.servers import Busy, MalformedCall, ModelServers, error_for
+from sutazai_runtime.clients.models.vacancy import PROBE_SECONDS, REPORT_START, Vacancy, VacancyWatch
 from sutazai_runtime.core import tracing
 from sutazai_runtime.core.errors import InvalidRequest, NoServer, Refused, Unavailable
 from sutazai_runtime.core.settings import InferenceSettings, ModelSettings
@@ -145,7 +146,7 @@ class ModelClient:
             pause = min(2 * pause, LONGEST_PAUSE_SECONDS)
 
     def _answer(self, stack: contextlib.ExitStack, path: str, body: Mapping[str, Any]) -> httpx.Response:
-        """The response of the first server with a free slot. If all are full, a chat waits in a server's queue."""
+        """The response of the first server with a free slot. If all are full, a chat waits in a server's queue until any has a slot."""
         api, content = self._client.current(), json.dumps(body, allow_nan=False).encode()
         headers = {"Host": self._url.netloc.decode(), "Content-Type": "application/json"}
         headers |= self._authorization() | tracing.passed_on()
@@ -158,20 +159,31 @@ class ModelClient:
         busy: Busy | None = None
         # One long text can occupy a host for minutes. Its queue would collect all workers, while the other hosts are idle.
         polls = call.patient and path.startswith("/api/embed")
+
+        def request_to(address: str, method: str, more: dict[str, str], **options: Any) -> httpx.Request:
+            url, name = self._url.copy_with(host=address, path=self._prefix + path), {"sni_hostname": self._url.host}
+            return api.build_request(method, url, headers=headers | more, extensions=name, **options)
+
+        def is_free(address: str) -> bool:
+            """The model server rejects the method, but only a free slot lets the request get there."""
+            status = api.send(request_to(address, "GET", NO_QUEUE, timeout=PROBE_SECONDS)).status_code
+            return status in (404, 405)
+
         while attempts:
             address, may_queue = attempts.popleft()
-            request = api.build_request(
-                "POST",
-                self._url.copy_with(host=address, path=self._prefix + path),
-                content=content,
-                headers=headers if may_queue else headers | NO_QUEUE,
-                extensions={"sni_hostname": self._url.host},
-            )
+            others = [each for each in addresses if may_queue and each != address]
+            more = REPORT_START if others else {} if may_queue else NO_QUEUE
+            request = request_to(address, "POST", more, content=content)
+            call.while_queued = VacancyWatch(others, is_free).check if others else None
             with contextlib.ExitStack() as attempt:
                 attempt.enter_context(self._servers.asking(address))
                 tracing.annotate({"server.address": address, "gen_ai.request.model": str(body.get("model", ""))})
                 try:
-                    answer = api.send(request, stream=True)
+                    with model_call.running(call):
+                        answer = api.send(request, stream=True)
+                except Vacancy as vacancy:
+                    attempts.extendleft([(address, True), (vacancy.address, False)])
+                    continue
                 except httpx.ReadTimeout:
                     raise  # it has the question, and time is up
                 except httpx.TransportError as error:

@@ -28,13 +28,17 @@ class _Stream(httpcore.NetworkStream):
         while True:
             call.check()
             try:
-                return self._stream.read(max_bytes, SLICE_SECONDS)
+                data = self._stream.read(max_bytes, SLICE_SECONDS)
+                call.while_queued = None
+                return data
             except httpcore.ReadTimeout as error:
                 # Only the kernel's timeout has an errno. It means that the host is down.
                 if getattr(error.__cause__, "errno", None):
                     raise httpcore.ReadError(str(error)) from error
                 if time.monotonic() > deadline:
                     raise
+            if call.while_queued:
+                call.while_queued()
 
     def write(self, buffer: bytes, timeout: float | None = None) -> None:
         self._stream.write(buffer, timeout)
