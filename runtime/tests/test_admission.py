@@ -9,9 +9,11 @@ import pytest
 from redis.exceptions import ConnectionError as RedisConnectionError
 from servers_here import wait_for
 
-from sutazai_runtime.agent.admission import leases_of
+from sutazai_runtime.agent.admission import Admission, leases_of
+from sutazai_runtime.agent.consumers import ConsumerLimits, Consumers
 from sutazai_runtime.agent.controlled import ControlledService
 from sutazai_runtime.agent.handling import Busy
+from sutazai_runtime.agent.quick_redis import QuickRedis
 from sutazai_runtime.clients.broker.app import create_app
 from sutazai_runtime.clients.state import State, connect, task_answer
 from sutazai_runtime.core.routing import TaskSettings
@@ -77,3 +79,22 @@ def test_requests_are_accepted_while_redis_is_down(service):
         return accepted
 
     assert len(asyncio.run(run())) == 3
+
+
+def test_a_rejected_retry_leaves_the_lease_of_its_chat(redis_settings, monkeypatch):
+    monkeypatch.setattr("sutazai_runtime.agent.quick_redis.REDIS_SECONDS", 60)
+    state = State(connect(redis_settings))
+    request = EmbeddingRequest(tenant_id=905, agent_id="a", prompt="Why?", texts=["Why?"])
+
+    async def run():
+        redis = QuickRedis(lambda: state)
+        admission = Admission(redis, Consumers([ConsumerLimits(name="single", max_concurrent_requests=1)]), 0)
+        first = await admission.admit("single", request, "chat")
+        await admission.withdraw(await admission.admit("single", request, "chat"))
+        with pytest.raises(Busy, match="limit of 1"):
+            await admission.admit("single", request, "another")
+        await admission.withdraw(first)
+        await admission.admit("single", request, "another")
+        await redis.close()
+
+    asyncio.run(run())

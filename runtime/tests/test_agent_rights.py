@@ -16,6 +16,7 @@ from servers_here import CHECKOUT, agent, environment, wait_for, worker
 from test_sentinel import running
 
 from plugins.module_utils.rabbitmq.clients import users
+from sutazai_runtime.clients import unrecorded
 from sutazai_runtime.clients.state import State, connect
 from sutazai_runtime.core.partitioning import partition_names
 from sutazai_runtime.core.settings import BrokerSettings, RedisSettings
@@ -124,6 +125,7 @@ def test_an_agent_works_with_its_own_users_and_cannot_write_results(broker_setti
         # Only a quiet stream and the deletion of history use these two.
         assert State(client).pieces("unknown", 42) == []
         assert client.delete(RESULT) == 0
+        assert State(client).run(unrecorded.is_full_command(42)) == 0
     assert denied(admins) == set()
 
     with connect(own) as client:

@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 import json
+import os
+import time
 import uuid
+from concurrent.futures import ThreadPoolExecutor
 from unittest.mock import Mock
 
 import pytest
@@ -27,10 +30,11 @@ from tests.integration import redis_servers
 __all__ = ["database"]
 
 MEMORY = 100_000_000  # of each of the three masters
+EMBEDDED_TEXTS, BATCH = int(os.environ.get("SUTAZAI_TEST_EMBEDDED_TEXTS", 20_000)), 2000
 
 
 @pytest.fixture
-def state(redis_settings):
+def state(redis_settings, request):
     def limit(size):
         for node in redis_settings.nodes:
             login = {"username": "admin", "password": redis_servers.PASSWORD, "ssl_ca_certs": redis_settings.ca_file}
@@ -39,7 +43,7 @@ def state(redis_settings):
                 for key in admin.scan_iter("tenant:*:results"):
                     admin.delete(key)
 
-    limit(MEMORY)
+    limit(getattr(request, "param", MEMORY))
     yield State(connect(redis_settings))
     limit(0)
 
@@ -129,3 +133,70 @@ def test_a_result_is_not_listed_if_the_history_has_another_one_with_its_id(state
     for row in (first, later, first):
         assert insert(connection, state, [f"[{row}]"], budget) == {}
     assert [len(each.args[0]) for each in budget.add.call_args_list] == [1, 0, 1]
+
+
+@pytest.mark.parametrize("state", [MEMORY // 5], indirect=True)
+def test_a_tenant_cannot_fill_redis_while_the_history_records_nothing(
+    state, database, topology, broker_settings, redis_settings, tmp_path
+):
+    def post(tenant, characters):
+        return running.http.post("/v1/tasks", json={"tenant_id": tenant, "agent_id": "a", "prompt": "x" * characters})
+
+    variables = environment(broker_settings, redis_settings, SUTAZAI_INFERENCE_BACKEND="echo", **database.settings)
+    with partition_worker(tmp_path, variables, *partition_names()), agent(tmp_path, variables) as running:
+        accepted = []
+        while (response := post(31, 120_000)).is_success and len(accepted) < 500:
+            accepted.append(TaskKeys(response.json()["task_id"], 31))
+            time.sleep(0.05)  # an agent checks once a second, and this Redis is small
+        assert (response.status_code, response.json()["code"]) == (429, "result_storage_full")
+        assert len(accepted) > 100 and all(is_kept(state, keys) for keys in accepted)
+        assert [post(32, 100).status_code for _ in range(3)] == [200] * 3
+        with writer(tmp_path, variables):
+            wait_for(lambda: all(database.written([keys.task_id for keys in accepted])), "rows are missing")
+            wait_for(lambda: set(state.client.hvals("task:{tenant-31}:unrecorded")) == {"0"}, "rows still count")
+            wait_for(lambda: post(31, 100).is_success, "the tenant stays rejected")
+    for keys in accepted:
+        state.delete(keys.answer)
+
+
+@pytest.mark.parametrize("state", [2 * MEMORY], indirect=True)
+def test_one_tenants_embeddings_leave_space_for_another_tenants_chats(
+    state, database, topology, broker_settings, redis_settings, tmp_path
+):
+    """Redis has as much memory as on a shared host of 8 GiB. The second half of the batches has idempotency keys."""
+
+    def embed():
+        for start in range(0, EMBEDDED_TEXTS, BATCH):
+            key = {"Idempotency-Key": str(uuid.uuid4())} if start >= EMBEDDED_TEXTS / 2 else {}
+            body = {"input": [f"Text {start + number}" for number in range(BATCH)], "encoding_format": "base64"}
+            response = running.http.post("/v1/embeddings", json=body, headers={"X-Tenant-Id": "33", **key})
+            assert response.content.count(b'"index"') == BATCH, response.text[:200]
+
+    model, shares = SlowModel(), []
+    model.dimensions = 1024
+    settings = {"BACKEND": "http", "URL": model.url, "MODEL": "slow"}
+    variables = environment(
+        broker_settings,
+        redis_settings,
+        **database.settings,
+        **{f"SUTAZAI_INFERENCE_{k}": v for k, v in settings.items()},
+    )
+    chat = {"messages": [{"role": "user", "content": "Hi"}], "max_tokens": 2}
+    with (
+        served(model.server),
+        worker(tmp_path, variables, "inference"),
+        writer(tmp_path, variables),
+        agent(tmp_path, variables) as running,
+        ThreadPoolExecutor() as threads,
+    ):
+        embedding = threads.submit(embed)
+        while not embedding.done():
+            running.http.post("/v1/chat/completions", json=chat).raise_for_status()
+            masters = state.client.info("memory", target_nodes="primaries").values()
+            shares.append(max(each["used_memory"] / each["maxmemory"] for each in masters))
+            time.sleep(0.2)
+        embedding.result()
+    for key in state.client.scan_iter("task:*:33:answer"):
+        state.delete(key)
+    print(f"{EMBEDDED_TEXTS} texts, {len(shares)} chats, at most {max(shares):.0%} of a master's memory")
+    assert max(shares) < 0.8

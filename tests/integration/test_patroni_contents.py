@@ -97,13 +97,15 @@ def test_workers_and_agents_get_what_the_history_needs(server, tmp_path):
             "VALUES (nextval(pg_get_serial_sequence('agent_data', 'id')), gen_random_uuid(), 2147483647) "
             "ON CONFLICT (task_id, tenant_id) DO NOTHING"
         )
-        for table in ("agent_data", "agent_data_overflow"):
+        connection.execute("INSERT INTO agent_conversations VALUES (42, gen_random_uuid(), gen_random_uuid(), NULL)")
+        for table in ("agent_data", "agent_data_overflow", "agent_conversations"):
             connection.execute(f"DELETE FROM {table} WHERE data ->> 'agent_id' = 'erased'")
             with pytest.raises(psycopg.errors.InsufficientPrivilege):
                 connection.execute(f"UPDATE {table} SET data = NULL")
     with connect({**server.login(), "login_db": "application", "login_user": "history_reader"}) as connection:
         assert connection.execute("DELETE FROM agent_data RETURNING tenant_id").fetchall() == [(42,)]
         assert connection.execute("DELETE FROM agent_data_overflow RETURNING id").fetchall() == [(2,)]
+        assert connection.execute("DELETE FROM agent_conversations RETURNING tenant_id").fetchall() == [(42,)]
         with pytest.raises(psycopg.errors.InsufficientPrivilege):
             connection.execute(insert)
     assert "changed=0" in keep(server, tmp_path, *given, **tables)

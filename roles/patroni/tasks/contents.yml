@@ -76,7 +76,7 @@
         default_partition: "{{ item.default_partition | default(omit) }}"
         convert: "{{ item.convert | default(omit) }}"
         convert_drop_old: "{{ item.convert_drop_old | default(omit) }}"
-      loop: "{{ patroni_partitioned_tables + __patroni_history_overflow }}"
+      loop: "{{ patroni_partitioned_tables + __patroni_history_extra_tables }}"
       loop_control:
         label: "{{ item.table }} in {{ item.database }}"
       when: not (ansible_check_mode and __patroni_databases_made is changed)
@@ -86,12 +86,14 @@
         login_db: "{{ item.database }}"
         schema: "{{ item.schema | default(omit) }}"
         table: "{{ item.table }}"
-        columns: [{name: task_id, type: uuid}]
-        indexes:
+        columns: "{{ item.added_columns | default([{'name': 'task_id', 'type': 'uuid'}]) }}"
+        indexes: "{{ item.indexes | default(__patroni_task_indexes) }}"
+        privileges: "{{ __patroni_history_rights }}"
+      vars:
+        __patroni_task_indexes:
           - {name: "{{ item.table }}_task", columns: [task_id, tenant_id], unique: true}
           - {name: "{{ item.table }}_agent", columns: [tenant_id, agent_id, id]}
-        privileges: "{{ __patroni_history_rights }}"
-      loop: "{{ __patroni_history_tables + __patroni_history_overflow }}"
+      loop: "{{ __patroni_history_tables + __patroni_history_extra_tables }}"
       loop_control:
         label: "{{ item.table }} in {{ item.database }}"
       when: not (ansible_check_mode and __patroni_databases_made is changed)

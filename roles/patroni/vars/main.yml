@@ -199,8 +199,7 @@ __patroni_history_rights: >-
 # The tables that it is in: one.
 __patroni_history_tables: "{{ patroni_partitioned_tables | selectattr('table', 'equalto', 'agent_data') | list if __patroni_history_rights else [] }}"
 # For the rows of tenants without a partition. As a default partition of agent_data, it would let a client's tenant ID block new partitions.
-__patroni_history_overflow: "{{ __patroni_history_tables | map('combine', __patroni_history_overflow_shape) | list }}"
-__patroni_history_overflow_shape:
+__patroni_history_overflow_shape: &history_overflow
   table: agent_data_overflow
   columns:
     - {name: id, type: bigint}
@@ -216,6 +215,19 @@ __patroni_history_overflow_shape:
   default_partition: {state: present}
   convert: false
   convert_drop_old: false
+__patroni_history_conversations_shape:
+  <<: *history_overflow
+  table: agent_conversations
+  columns:
+    - {name: tenant_id, type: int}
+    - {name: id, type: uuid}
+    - {name: parent, type: uuid}
+    - {name: data, type: jsonb}
+  primary_key: [id, tenant_id, parent] # with tenant_id first, PostgreSQL could scan a whole tenant to find a parent
+  added_columns: []
+  indexes: [{name: agent_conversations_parent, columns: [parent, tenant_id]}]
+__patroni_history_extra_tables: >-
+  {{ __patroni_history_tables | product([__patroni_history_overflow_shape, __patroni_history_conversations_shape]) | map('list') | map('combine') | list }}
 
 # The owner of the agents' memory, and the database of the same name. The workers create the tables.
 __patroni_agent_memory_name: sutazai_memory

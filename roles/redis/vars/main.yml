@@ -75,6 +75,7 @@ __redis_agent_commands:
   - +get +lrange +smembers +del +subscribe +ping
   - (~tenant:*:unfinished +eval +time +zadd +zrem +zcard +zscore +zremrangebyscore +expire)
   - (~usage:{*}:* +eval +time +zadd +zrem +zcard +zscore +zremrangebyscore +expire +hget +hset +hincrby +hdel)
+  - (~task:*:unrecorded +eval +time +hgetall +info +cluster|info)
   - (~usage:counters +eval +hgetall +del)
   - (~usage:stopped +smembers)
   - (~task:*:client +eval +get +set)

@@ -1,4 +1,5 @@
-"""Decides whether a task may be queued: the stop switch, the consumer's models and budget, and the limits on unfinished requests.
+"""Decides whether a task may be queued: the stop switch, the consumer's models and budget, the space for its result, and the limits on
+unfinished requests.
 
 An unfinished request has a lease in a sorted set in Redis, so a limit covers all agents. The agent renews the lease until the task has a result
 or is cancelled, even if the client has disconnected. If the agent stops, the lease expires.
@@ -19,6 +20,7 @@ from pydantic_settings import SettingsConfigDict
 from sutazai_runtime.agent.consumers import ConsumerLimits, Consumers, token_bound
 from sutazai_runtime.agent.handling import Busy, Problem, client_problem
 from sutazai_runtime.agent.quick_redis import UNAVAILABLE, QuickRedis
+from sutazai_runtime.clients import unrecorded
 from sutazai_runtime.clients.usage import budgets, stops
 from sutazai_runtime.core.errors import Stopped
 from sutazai_runtime.core.settings import Settings
@@ -26,17 +28,18 @@ from sutazai_runtime.schemas.origin import Origin
 from sutazai_runtime.schemas.task import TaskRequest
 
 LEASE_SECONDS = 60
-STOPS_SECONDS = 1.0
+STOPS_SECONDS = SPACE_SECONDS = 1.0
 
-# Arguments: the lease, its seconds, the limit. Returns 1 if the lease was granted or renewed.
+# Arguments: the lease, its seconds, the limit. Returns 0 if it is denied, 1 if it is new, or RENEWED.
 _LEASE = """
 local now = tonumber(redis.call('TIME')[1])
 redis.call('ZREMRANGEBYSCORE', KEYS[1], '-inf', now)
 if not redis.call('ZSCORE', KEYS[1], ARGV[1]) and redis.call('ZCARD', KEYS[1]) >= tonumber(ARGV[3]) then return 0 end
-redis.call('ZADD', KEYS[1], now + ARGV[2], ARGV[1])
+local added = redis.call('ZADD', KEYS[1], now + ARGV[2], ARGV[1])
 redis.call('EXPIRE', KEYS[1], ARGV[2])
-return 1
+return 2 - added
 """
+RENEWED = 2
 
 
 class AdmissionSettings(Settings):
@@ -61,6 +64,8 @@ class Ticket:
     origin: Origin | None = None
     #: The member and the limit of each sorted set in which the task has a lease.
     leases: dict[str, tuple[str, int]] = field(default_factory=dict)
+    #: The sorted sets in which an earlier submission of the task already had the lease.
+    joined: set[str] = field(default_factory=set)
     id: str = field(default_factory=lambda: uuid.uuid4().hex)
 
 
@@ -76,6 +81,7 @@ class Admission:
         self._redis, self._consumers, self._tenant_limit = redis, consumers, tenant_limit
         self._stopped: Collection[str] = ()
         self._stopped_until = 0.0
+        self._full_tenants, self._checked_tenants, self._checked_until = set[int](), set[int](), 0.0
 
     async def admit(self, consumer: str, request: TaskRequest, shared_id: str = "") -> Ticket:
         """Raises Problem, and then holds nothing.
@@ -88,6 +94,7 @@ class Admission:
             self._consumers.require(consumer, model)
             ticket.origin = Origin(consumer, model.name, reservation=(shared_id or ticket.id) if limits else "")
             await self._require_running(ticket.origin)
+            await self._require_space(request.tenant_id)
         try:
             if self._tenant_limit and not request.in_order:
                 tenant = request.tenant_id
@@ -108,9 +115,11 @@ class Admission:
         for key, (lease, limit) in ticket.leases.items():
             await self._redis.run("EVAL", _LEASE, 1, key, lease, LEASE_SECONDS, limit)
 
-    async def release(self, ticket: Ticket) -> None:
+    async def release(self, ticket: Ticket, has_ended: bool = False) -> None:
+        """Until the task has ended, a joined lease belongs to the earlier submission."""
         for key, (lease, _limit) in ticket.leases.items():
-            await self._redis.run("ZREM", key, lease)  # if a failover loses this, the lease expires
+            if has_ended or key not in ticket.joined:
+                await self._redis.run("ZREM", key, lease)  # if a failover loses this, the lease expires
 
     async def withdraw(self, ticket: Ticket) -> None:
         """For a task that was not queued."""
@@ -128,6 +137,28 @@ class Admission:
         except Stopped as error:
             raise client_problem(error) from None
 
+    async def _require_space(self, tenant: int) -> None:
+        """A request waits for the check only if its tenant had no space."""
+        if time.monotonic() > self._checked_until:
+            self._checked_tenants, self._checked_until = set(), time.monotonic() + SPACE_SECONDS
+        if tenant not in self._checked_tenants:
+            self._checked_tenants.add(tenant)
+            if tenant in self._full_tenants:
+                await self._check_space(tenant)
+            else:
+                self._redis.in_background(self._check_space(tenant))
+        if tenant in self._full_tenants:
+            detail = (
+                f"Redis has no space for more results of the tenant {tenant} "
+                "until the history records them or they expire. Retry later"
+            )
+            raise Busy(HTTPStatus.TOO_MANY_REQUESTS, detail, code="result_storage_full")
+
+    async def _check_space(self, tenant: int) -> None:
+        is_full = await self._redis.run(*unrecorded.is_full_command(tenant))
+        if is_full is not UNAVAILABLE:
+            (self._full_tenants.add if is_full else self._full_tenants.discard)(tenant)
+
     async def _acquire(
         self, ticket: Ticket, name: str, key: str, lease: str, limit: int, durable: bool = False
     ) -> bool:
@@ -138,6 +169,8 @@ class Admission:
             del ticket.leases[key]
             detail = f"{name} is at its limit of {limit} unfinished requests. Retry later"
             raise Busy(HTTPStatus.TOO_MANY_REQUESTS, detail, code="rate_limit_exceeded")
+        if granted == RENEWED and lease != ticket.id:
+            ticket.joined.add(key)
         return granted is not UNAVAILABLE
 
     async def _reserve(self, ticket: Ticket, limits: ConsumerLimits, tokens: int) -> None:

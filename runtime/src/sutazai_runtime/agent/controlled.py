@@ -99,7 +99,7 @@ class ControlledService(QueueService):
                     self._answer(keys, DISMISSED)
                 break
             await self._admission.renew(ticket)
-        await self._admission.release(ticket)
+        await self._admission.release(ticket, has_ended=True)
 
     @contextlib.asynccontextmanager
     async def attending(self, task_id: str, request: TaskRequest, since: float) -> AsyncIterator[None]:

@@ -166,7 +166,7 @@ def _check_length(length: int, limit: int, unit: str, location: Location) -> Non
 
 
 def _check_characters(text: str, location: Location) -> None:
-    if found := FORBIDDEN.search(text):
+    if ("\0" in text or not text.isascii()) and (found := FORBIDDEN.search(text)):
         raise invalid((location, f"Input should not contain the character U+{ord(found[0]):04X}"))
 
 

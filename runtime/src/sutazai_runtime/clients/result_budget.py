@@ -18,12 +18,11 @@ from redis.exceptions import RedisClusterException, RedisError
 
 from sutazai_runtime.clients.state import TTL_SECONDS, State
 from sutazai_runtime.clients.task_keys import TaskKeys
+from sutazai_runtime.clients.unrecorded import OVERHEAD_BYTES
 from sutazai_runtime.core.settings import Settings
 
 # The time in which an agent that polls can still read a result that is beyond the budget.
 GRACE_SECONDS = 15
-# A result's key, and its entries in two sorted sets.
-OVERHEAD_BYTES = 500
 MEMORY_SECONDS = 60
 # A sorted set of entries "<bytes> <key>" by their time in microseconds. The member `total` has the negative sum of their bytes.
 # Arguments: the budget, the results' lifetime, the number of entries to remove, those entries, and the entries to add.

@@ -1,20 +1,22 @@
-"""Deletes the history's rows after the retention period, in small transactions."""
+"""Deletes the history's rows after the retention period, and the messages that no row needs, in small transactions."""
 
 from __future__ import annotations
 
+import functools
 import logging
 import time
-from typing import LiteralString, NoReturn
+from typing import Any, LiteralString, NoReturn
 
 from pydantic import Field
 from pydantic_settings import SettingsConfigDict
 
+from sutazai_runtime.clients.history import conversations
 from sutazai_runtime.clients.history.database import Database, Slow
 from sutazai_runtime.clients.history.queries import NEWEST
 from sutazai_runtime.core.settings import Settings
 
 BATCH_ROWS = 500
-INTERVAL_SECONDS = 3600
+INTERVAL_SECONDS, SWEEP_SECONDS = 3600, 86_400
 # An arbitrary key for the advisory lock, which keeps several writers from deleting at the same time.
 LOCK = 0x5355_5441_5A41_4901
 START = (-(2**31), -(2**63))
@@ -23,7 +25,8 @@ START = (-(2**31), -(2**63))
 RECORDED: LiteralString = """
 history.task_id IS NOT NULL AND history.data::jsonb #>> '{answer,request}' ~ '^[0-9a-f]{64}$'
 """
-# Follows the primary key, because created_at has no index. Returns the batch's last key, and whether that is an unexpired task.
+# Follows the primary key, because created_at has no index. Returns the batch's last key, the deleted tasks, and whether the last row is an
+# unexpired task.
 BATCH: LiteralString = """
 WITH batch AS MATERIALIZED (
     SELECT tenant_id, id, created_at < (now() AT TIME ZONE 'UTC') - make_interval(days => %s) AS expired FROM {table}
@@ -31,10 +34,15 @@ WITH batch AS MATERIALIZED (
     ORDER BY tenant_id, id LIMIT %s),
 deleted AS (
     DELETE FROM {table} AS history USING batch
-    WHERE batch.expired AND history.tenant_id = batch.tenant_id AND history.id = batch.id AND {recorded} RETURNING 1)
-SELECT tenant_id, id, (SELECT count(*) FROM deleted), NOT expired AND EXISTS (
+    WHERE batch.expired AND history.tenant_id = batch.tenant_id AND history.id = batch.id AND {recorded}
+    RETURNING jsonb_build_array(history.tenant_id, history.task_id) AS task)
+SELECT tenant_id, id, ARRAY(TABLE deleted), NOT expired AND EXISTS (
     SELECT FROM {table} AS history WHERE history.tenant_id = last.tenant_id AND history.id = last.id AND {recorded})
 FROM (SELECT * FROM batch ORDER BY tenant_id DESC, id DESC LIMIT 1) AS last
+"""
+LEAVES: LiteralString = """
+SELECT tenant_id, id::text FROM agent_conversations AS node WHERE (id, tenant_id) > (%s::uuid, %s::int) AND data IS NULL
+ORDER BY node.id, tenant_id LIMIT %s
 """
 
 log = logging.getLogger(__name__)
@@ -54,10 +62,16 @@ def delete_expired(database: Database, days: int) -> int:
 def _delete_from(database: Database, table: LiteralString, days: int) -> int:
     query = BATCH.format(table=table, recorded=RECORDED)
     position, size, total = START, BATCH_ROWS, 0
+
+    def delete_batch() -> list[Any]:
+        rows = database.run(query, days, LOCK, *position, size)
+        conversations.release(database, [(tenant, task_id) for row in rows for tenant, task_id in row[2]])
+        return rows
+
     while True:
         began = time.monotonic()
         try:
-            rows = database.run(query, days, LOCK, *position, size)
+            rows = database.transaction(delete_batch)
         except Slow:
             if size == 1:
                 raise
@@ -67,15 +81,29 @@ def _delete_from(database: Database, table: LiteralString, days: int) -> int:
             return total
         ((tenant, number, deleted, unexpired),) = rows
         # A tenant's IDs increase with time, so the rows after an unexpired task need not be read.
-        position, total = (tenant, NEWEST if unexpired else number), total + deleted
+        position, total = (tenant, NEWEST if unexpired else number), total + len(deleted)
         time.sleep(time.monotonic() - began)  # uses the connection for at most half of the time
 
 
+def sweep(database: Database) -> None:
+    """Deletes the messages of rows that an operator's SQL or an earlier release has deleted."""
+    position, began = (conversations.ROOT, START[0]), time.monotonic()
+    while database.has(conversations.TABLE) and (leaves := database.run(LEAVES, *position, BATCH_ROWS)):
+        database.transaction(functools.partial(conversations.release, database, leaves))
+        time.sleep(4 * (time.monotonic() - began))  # writers wait for the same locks
+        position, began = leaves[-1][::-1], time.monotonic()
+
+
 def enforce(database: Database, days: int) -> NoReturn:
+    """With 0 days, no row expires."""
+    next_sweep = time.monotonic() + INTERVAL_SECONDS
     while True:
         try:
-            if deleted := delete_expired(database, days):
+            if days and (deleted := delete_expired(database, days)):
                 log.info("deleted %d history rows that were older than %d days", deleted, days)
+            if time.monotonic() >= next_sweep:
+                sweep(database)
+                next_sweep = time.monotonic() + SWEEP_SECONDS
         # No error may stop the thread, because nothing would restart it.
         except Exception as error:
             log.warning("cannot delete expired history rows, retrying in an hour: %s", error)

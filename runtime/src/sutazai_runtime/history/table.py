@@ -10,7 +10,9 @@ from typing import LiteralString
 
 import psycopg
 
+from sutazai_runtime.clients import unrecorded
 from sutazai_runtime.clients.erasure.marks import Dated, erased
+from sutazai_runtime.clients.history import conversations
 from sutazai_runtime.clients.history.database import OVERFLOW, Database, is_hopeless
 from sutazai_runtime.clients.history.queries import answer_of
 from sutazai_runtime.clients.result_budget import ResultBudget
@@ -62,18 +64,30 @@ def insert(
     else:
         if budget:
             budget.add(_result_sizes(database, valid, set(inserted)))
+            results = {_task_of(row): row["data"].get("answer") for row in valid}
+            recorded = (result for task in inserted if isinstance(result := results[task], dict))
+            state.unconfirmed.run_all(unrecorded.count_commands(recorded, -1))
     # An erasure may have started during the insertion, and missed the rows.
     if late := [task for task, is_erased in zip(dated, erased(state, dated), strict=True) if is_erased]:
-        for table in database.tables():
-            database.run(DELETE.format(table=table), storable(json.dumps(late, ensure_ascii=False)))
+        database.transaction(lambda: _delete(database, late))
     return refused
+
+
+def _delete(database: Database, tasks: list[Dated]) -> None:
+    for table in database.tables():
+        database.run(DELETE.format(table=table), storable(json.dumps(tasks, ensure_ascii=False)))
+    conversations.release(database, [(tenant, task_id) for tenant, _agent, task_id, _time in tasks])
+
+
+def _task_of(row: Row) -> tuple[str, int]:
+    return str(uuid.UUID(row["task_id"])), row["tenant_id"]
 
 
 def _result_sizes(database: Database, rows: list[Row], inserted: set[tuple[str, int]]) -> dict[TaskKeys, int]:
     """The results that the history now has in full. Workers count vectors themselves."""
     sizes = {}
     for row in rows:
-        task_id, tenant, result = str(uuid.UUID(row["task_id"])), row["tenant_id"], row["data"].get("answer")
+        (task_id, tenant), result = _task_of(row), row["data"].get("answer")
         if not isinstance(result, dict) or result.keys() & {"vectors", "too_large"}:
             continue
         # The table keeps the first row of an ID, which a client can use again after its result has expired.
@@ -87,9 +101,8 @@ def _insert(database: Database, rows: list[Row]) -> list[tuple[str, int]]:
     """Returns the task ID and the tenant of each new row."""
     if not rows:
         return []
-    text = storable(json.dumps(rows, ensure_ascii=False))
     try:
-        return database.run(INTO_PARTITION, text)
+        return database.transaction(lambda: _insert_with(database, INTO_PARTITION, rows))
     except psycopg.errors.CheckViolation as error:
         # A missing partition is the only such error that names no constraint.
         if error.diag.constraint_name or OVERFLOW not in database.tables():
@@ -98,5 +111,18 @@ def _insert(database: Database, rows: list[Row]) -> list[tuple[str, int]]:
         for row in rows:
             by_tenant[row["tenant_id"]].append(row)
         if len(by_tenant) == 1:
-            return database.run(INTO_OVERFLOW, text)
+            return database.transaction(lambda: _insert_with(database, INTO_OVERFLOW, rows))
         return [each for of_tenant in by_tenant.values() for each in _insert(database, of_tenant)]
+
+
+def _insert_with(database: Database, query: LiteralString, rows: list[Row]) -> list[tuple[str, int]]:
+    may_split = database.has(conversations.TABLE)
+    parts: dict[tuple[str, int], tuple[Row, conversations.Conversation | None]] = {}
+    for row in rows:
+        parts.setdefault(_task_of(row), conversations.split(row) if may_split else (row, None))
+    inserted = database.run(query, storable(json.dumps([row for row, _omitted in parts.values()], ensure_ascii=False)))
+    omitted = {task: conversation for task in inserted if (conversation := parts[task][1])}
+    conversations.lock(database, (tenant for _task_id, tenant in omitted))
+    for (task_id, tenant), conversation in omitted.items():
+        conversations.store(database, tenant, task_id, conversation)
+    return inserted

@@ -5,6 +5,7 @@ A message is a JSON list of rows.
 
 from __future__ import annotations
 
+import contextlib
 import json
 import re
 import time
@@ -103,6 +104,10 @@ def storable(text: str) -> str:
 
     Otherwise PostgreSQL would reject the row and quote it in its log.
     """
+    # These checks take a small part of the pattern's time.
+    with contextlib.suppress(UnicodeEncodeError):
+        if rb"\u0000" not in text.encode():
+            return text
     return UNSTORABLE.sub(lambda found: found[1] or "\ufffd", text)
 
 

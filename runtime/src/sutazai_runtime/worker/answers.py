@@ -10,6 +10,7 @@ from typing import Any, cast
 from redis.cluster import RedisCluster
 from redis.exceptions import ResponseError
 
+from sutazai_runtime.clients import unrecorded
 from sutazai_runtime.clients.sentinel import SentinelClient
 from sutazai_runtime.clients.state import State, again_after_a_move, checked, first_command, ttl_of
 from sutazai_runtime.clients.task_keys import TaskKeys
@@ -102,7 +103,8 @@ def _write(state: State, answers: Sequence[Answer], run: Callable[[Commands], li
     # The tenant is listed before its result exists, so that a reader who was notified finds both. The same holds for its budget.
     before = _index_commands(answers) + _usage_commands(answers)
     commands = [answer.command("" if notify_later else answer.channel) for answer in answers]
-    found = run([*before, *commands, *_state_commands(answers)])[len(before) :]
+    new = (answer.value for answer in answers if answer.keys.scoped and SUBMITTED_AT not in answer.value)
+    found = run([*before, *commands, *_state_commands(answers), *unrecorded.count_commands(new, 1)])[len(before) :]
     if notify_later:
         state.unconfirmed.run_all([answer.command(answer.channel) for answer in answers if answer.channel])
     written, displaced = Written(set(), {}), []

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
-from typing import Any, LiteralString
+from typing import Any, LiteralString, TypeVar
 
 import psycopg
 from psycopg import errors
@@ -13,6 +13,7 @@ from psycopg.conninfo import make_conninfo
 
 from sutazai_runtime.core.settings import CannotStart, HistorySettings, host_and_port, read_secrets
 
+T = TypeVar("T")
 CONNECT_SECONDS = 3
 # A host without power says nothing: its connection is given up after 8 s.
 SILENCE = {"keepalives_idle": 4, "keepalives_interval": 2, "keepalives_count": 2, "tcp_user_timeout": 8000}
@@ -38,6 +39,12 @@ def log_in(parameters: dict[str, Any], password_file: Path | None, setting: str)
 
 # Of PostgreSQL's errors: wrong data, broken constraints, limits of the program, and its own faults.
 HOPELESS = ("22", "23", "54", "XX")
+DISCONNECTED = (
+    errors.ReadOnlySqlTransaction,
+    errors.IdleInTransactionSessionTimeout,
+    psycopg.OperationalError,
+    psycopg.InterfaceError,
+)
 
 
 def is_hopeless(error: psycopg.Error) -> bool:
@@ -59,50 +66,69 @@ class Database:
     def __init__(self, settings: HistorySettings, statement_seconds: float) -> None:
         self._settings = settings
         self._nodes = [host_and_port(node, "SUTAZAI_HISTORY_NODES") for node in settings.nodes]
-        self._timeout = f"SET LOCAL statement_timeout = {int(statement_seconds * 1000)}"
+        # The second timeout releases the locks of a frozen client.
+        names = ("statement_timeout", "idle_in_transaction_session_timeout")
+        self._timeout = ";".join(f"SET LOCAL {name} = {int(statement_seconds * 1000)}" for name in names)
         self._connection: psycopg.Connection[Any] | None = None
-        self._has_overflow = False
+        self._in_transaction, self._found_tables = False, set[str]()
         if not self._nodes:
             raise CannotStart(
                 "SUTAZAI_HISTORY_NODES is empty. Set it to host:port of each PgBouncer or PostgreSQL server"
             )
 
     def run(self, query: LiteralString, *parameters: Any) -> list[Any]:
-        """In a transaction of its own, maybe twice. Errors that come from the query itself are psycopg's."""
+        """Returns the query's rows. Outside `transaction`, the query is a transaction of its own."""
+        return self.transaction(lambda: self._execute(query, parameters))
+
+    def transaction(self, work: Callable[[], T]) -> T:
+        """Commits the queries of `work` together, and repeats it once on a new connection. Raises Away, or psycopg's error for a query."""
+        if self._in_transaction:
+            return work()
         if self._connection:
             try:
-                return self._run(query, parameters)
+                return self._attempt(work)
             except Slow:
                 raise
             except Away as error:
                 # It has ended since it was used last, as after a failover.
                 log.info("reconnecting to PostgreSQL: %s", error)
-        return self._run(query, parameters)
+        return self._attempt(work)
+
+    def has(self, table: str) -> bool:
+        """A database that the role patroni does not manage may have only agent_data."""
+        if table not in self._found_tables and self.run("SELECT to_regclass(%s)", table) != [(None,)]:
+            self._found_tables.add(table)
+        return table in self._found_tables
 
     def tables(self) -> list[LiteralString]:
-        """The history's tables. A database that the role patroni does not manage may lack the second."""
-        if not self._has_overflow:
-            ((self._has_overflow,),) = self.run("SELECT to_regclass(%s) IS NOT NULL", OVERFLOW)
-        return ["agent_data", OVERFLOW] if self._has_overflow else ["agent_data"]
+        """The tables that have a row for each task."""
+        return ["agent_data", OVERFLOW] if self.has(OVERFLOW) else ["agent_data"]
 
-    def _run(self, query: LiteralString, parameters: Sequence[Any]) -> list[Any]:
+    def _execute(self, query: LiteralString, parameters: Sequence[Any]) -> list[Any]:
+        assert self._connection
+        cursor = self._connection.execute(query, parameters)
+        return cursor.fetchall() if cursor.description else []
+
+    def _attempt(self, work: Callable[[], T]) -> T:
         connection = self._connected()
+        self._in_transaction = True
         try:
             with connection.transaction():
                 connection.execute(self._timeout)
-                cursor = connection.execute(query, parameters)
-                return cursor.fetchall() if cursor.description else []
+                return work()
         except errors.QueryCanceled as error:
             raise Slow(str(error).strip()) from error
-        except (errors.ReadOnlySqlTransaction, psycopg.OperationalError, psycopg.InterfaceError) as error:
+        except DISCONNECTED as error:
             if is_hopeless(error):
                 raise
             # It has stopped, or leads no longer.
             self.close()
             raise Away(str(error).strip()) from error
+        finally:
+            self._in_transaction = False
 
     def close(self) -> None:
-        self._has_overflow = False
+        self._found_tables.clear()
         if self._connection:
             self._connection.close()
             self._connection = None

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any, LiteralString
 
+from sutazai_runtime.clients.history import conversations
 from sutazai_runtime.clients.history.database import Database
 from sutazai_runtime.schemas.history import agent_uuid
 
@@ -24,6 +25,7 @@ WITH RECURSIVE page (id, task_id, created_at, data, number, bytes) AS (
     SELECT %s::bigint, NULL::text, NULL::timestamp, NULL::jsonb, 0, 0::bigint
     UNION ALL
     SELECT older.*, page.number + 1, page.bytes + octet_length(older.data::text)
+        + CASE WHEN older.data ? 'chat' THEN coalesce((older.data -> 'conversation' ->> 'bytes')::bigint, 0) ELSE 0 END
     FROM page, LATERAL (
         SELECT id::bigint, task_id::text, created_at, data FROM {rows}
         WHERE tenant_id = %s AND task_id IS NOT NULL AND {of_agent} AND history.id < page.id
@@ -78,6 +80,7 @@ def page(
     """The newest tasks, and whether there are more. `most_bytes` counts uncompressed JSON. A larger row gets a page of its own."""
     rows = _select(database, PAGE, before, tenant, *_agent(agent_id), most, most_bytes, most, most_bytes)
     entries = [Entry(*row) for row in rows if row[3] is not None]
+    conversations.restore(database, tenant, [entry.data for entry in entries])
     return entries, len(entries) < len(rows)
 
 
@@ -95,5 +98,9 @@ def some(
 
 
 def delete(database: Database, tenant: int, task_ids: Sequence[str]) -> None:
-    for table in database.tables():
-        database.run(DELETE.format(table=table), tenant, list(task_ids))
+    def with_messages() -> None:
+        for table in database.tables():
+            database.run(DELETE.format(table=table), tenant, list(task_ids))
+        conversations.release(database, [(tenant, task_id) for task_id in task_ids])
+
+    database.transaction(with_messages)
