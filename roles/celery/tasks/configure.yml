@@ -8,3 +8,16 @@
   diff: false
   no_log: true
   register: __celery_written
+
+- name: Find the API keys of removed models
+  ansible.builtin.find:
+    paths: "{{ __celery_keys }}"
+    excludes: "{{ __celery_key_files[1:] | map(attribute='path') | map('basename') }}"
+  register: __celery_unused_keys
+  when: __celery_key_files | length > 1 and __celery_keys not in __celery_written.changed_paths
+
+- name: Delete the API keys of removed models
+  ansible.builtin.file:
+    path: "{{ item }}"
+    state: absent
+  loop: "{{ __celery_unused_keys.files | default([]) | map(attribute='path') }}"
