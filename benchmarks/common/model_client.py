@@ -66,10 +66,10 @@ async def failure(response: aiohttp.ClientResponse) -> str:
 
 
 class Client:
-    def __init__(self, url: str, tls: ssl.SSLContext | bool = True, key: str = "", keep_alive: bool = True) -> None:
+    def __init__(self, url: str, tls: ssl.SSLContext | bool = True, key: str = "") -> None:
         self.http = aiohttp.ClientSession(
             url,
-            connector=aiohttp.TCPConnector(ssl=tls, limit=0, force_close=not keep_alive),
+            connector=aiohttp.TCPConnector(ssl=tls, limit=0),
             headers={"Authorization": f"Bearer {key}"} if key else {},
             timeout=aiohttp.ClientTimeout(total=300),
         )
@@ -159,7 +159,7 @@ async def read_events(lines: aiohttp.StreamReader, reply: Reply, headers: dict[s
         if "error" in chunk:
             reply.end = f"error event: {chunk['error']['message'][:100]}"
             return
-        reply.id, headers["Last-Event-ID"] = chunk["id"], chunk["event_id"]
+        reply.id, headers["Last-Event-ID"] = chunk["id"], chunk.get("event_id", "")
         reply.usage = chunk.get("usage") or reply.usage
         for choice in chunk["choices"]:
             reply.add(choice["delta"].get("content") or "")

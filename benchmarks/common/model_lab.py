@@ -60,10 +60,10 @@ class ModelLab:
             print(self.run(HOSTS[0], "cat /etc/sutazai/pki/host.crt /etc/sutazai/pki/host.key"), file=file, flush=True)
             self._host_tls.load_cert_chain(file.name)
 
-    def edge(self, consumer: str = "", keep_alive: bool = True) -> Client:
+    def edge(self, consumer: str = "") -> Client:
         """`consumer` is one of installed.CONSUMERS. The default is the unrestricted consumer."""
         key = hashlib.sha256((self.key + consumer).encode()).hexdigest() if consumer else self.key
-        return Client(f"https://{self.virtual_address}", self._tls, key, keep_alive)
+        return Client(f"https://{self.virtual_address}", self._tls, key)
 
     def guard(self, host: str) -> Client:
         """With a worker host's certificate, which the guard requires."""

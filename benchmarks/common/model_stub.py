@@ -51,6 +51,11 @@ def prompt_tokens(body: dict[str, Any]) -> int:
     return len(messages.encode()) + len(response.split())
 
 
+def usage(body: dict[str, Any], written: int) -> dict[str, int]:
+    read = prompt_tokens(body)
+    return {"prompt_tokens": read, "completion_tokens": written, "total_tokens": read + written}
+
+
 class Stub:
     def __init__(self, slots: int) -> None:
         self.slots = asyncio.Semaphore(slots)
@@ -92,11 +97,26 @@ class Stub:
         writer.write(b"0\r\n\r\n")
 
     async def openai(self, body: dict[str, Any]) -> dict[str, Any]:
-        tokens, read = [token async for token in self.generate(body)], prompt_tokens(body)
+        tokens = [token async for token in self.generate(body)]
         choice = {"index": 0, "message": {"role": "assistant", "content": "".join(tokens)}, "finish_reason": "stop"}
-        usage = {"prompt_tokens": read, "completion_tokens": len(tokens), "total_tokens": read + len(tokens)}
         head = {"id": "chatcmpl-stub", "object": "chat.completion", "created": 1, "model": body["model"]}
-        return {**head, "choices": [choice], "usage": usage}
+        return {**head, "choices": [choice], "usage": usage(body, len(tokens))}
+
+    async def openai_stream(self, body: dict[str, Any], writer: asyncio.StreamWriter) -> None:
+        def send(data: str) -> None:
+            event = f"data: {data}\n\n".encode()
+            writer.write(b"%x\r\n%s\r\n" % (len(event), event))
+
+        head = {"id": "chatcmpl-stub", "object": "chat.completion.chunk", "created": 1, "model": body["model"]}
+        writer.write(HEAD.replace(b"application/json", b"text/event-stream") + b"Transfer-Encoding: chunked\r\n\r\n")
+        count = 0
+        async for token in self.generate(body):
+            send(json.dumps({**head, "choices": [{"index": 0, "delta": {"content": token}}]}))
+            count += 1
+        send(json.dumps({**head, "choices": [{"index": 0, "delta": {}, "finish_reason": "stop"}]}))
+        send(json.dumps({**head, "choices": [], "usage": usage(body, count)}))
+        send("[DONE]")
+        writer.write(b"0\r\n\r\n")
 
     async def document(self, path: str, body: dict[str, Any]) -> dict[str, Any]:
         if path == "/v1/chat/completions":
@@ -112,8 +132,10 @@ class Stub:
                 length = re.search(r"content-length: *(\d+)", head, re.I)
                 body = json.loads(await reader.readexactly(int(length[1]) if length else 0) or "{}")
                 path = head.split()[1]
-                if path in ("/api/chat", "/api/generate") and body.get("stream", True):
+                if path in ("/api/chat", "/api/generate") and body and body.get("stream", True):
                     await self.ollama(body, reader, writer)
+                elif body.get("stream"):
+                    await self.openai_stream(body, writer)
                 else:
                     data = json.dumps(await self.document(path, body)).encode()
                     writer.write(HEAD + b"Content-Length: %d\r\n\r\n%s" % (len(data), data))

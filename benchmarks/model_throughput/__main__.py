@@ -12,7 +12,7 @@ from typing import Any
 
 from benchmarks.common.model_rows import Row, run_rows
 from benchmarks.common.report import LOGS, paragraphs, table
-from benchmarks.model_throughput.cpu import cpu
+from benchmarks.model_throughput.cpu import WORKLOADS, cpu
 from benchmarks.model_throughput.hosts import hosts
 from benchmarks.model_throughput.real_model import batching, overhead, prefix
 
@@ -52,21 +52,20 @@ def prefix_table(run: dict[str, Any]) -> str:
 
 
 def cpu_table(run: dict[str, Any]) -> str:
-    kinds = {"new": "New connection for each request", "kept": "Persistent connections"}
-
     def total(kind: str, side: str) -> float:
         return float(median(sum(each.values()) for each in run[kind][side]))
 
     def layer(name: str) -> list[float]:
-        return [round(median(each.get(name, 0) for each in run[kind]["platform"]), 1) for kind in kinds]
+        return [round(median(each.get(name, 0) for each in run[kind]["platform"]), 1) for kind in WORKLOADS]
 
     rows = [
-        compared(text, total(kind, "litellm"), total(kind, "platform"), "at most 0.5×") for kind, text in kinds.items()
+        compared(kind, total(kind, "litellm"), total(kind, "platform"), f"at most {workload.target}×")
+        for kind, workload in WORKLOADS.items()
     ]
-    layers = sorted(run["new"]["platform"][0], key=layer, reverse=True)
+    layers = sorted(run["8 tokens"]["platform"][0], key=layer, reverse=True)
     return paragraphs(
         table(["CPU per chat request (ms)", f"LiteLLM {run['litellm']}", "Platform", "Ratio", "Target"], rows),
-        table(["The platform's layers (ms)", *kinds.values()], [[name, *layer(name)] for name in layers]),
+        table(["The platform's layers (ms)", *WORKLOADS], [[name, *layer(name)] for name in layers]),
     )
 
 
@@ -98,7 +97,7 @@ def main() -> None:
     parser.add_argument("--clients", type=int, default=16, help="batching, overhead: concurrent clients")
     parser.add_argument("--tokens", type=int, default=64, help="batching, overhead: output tokens per request")
     parser.add_argument("--conversations", type=int, default=4, help="prefix: conversations per round")
-    parser.add_argument("--requests", type=int, default=400, help="cpu: requests per round")
+    parser.add_argument("--requests", type=int, default=400, help="cpu: short requests per round")
     parser.add_argument("--idle-seconds", type=float, default=15, help="batching, cpu: length of an idle measurement")
     parser.add_argument("--hosts", type=int, nargs="+", default=[1, 2, 4, 10], help="hosts: numbers of model hosts")
     parser.add_argument("--service-seconds", type=float, default=2, help="hosts: duration of a response")

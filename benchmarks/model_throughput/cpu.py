@@ -13,7 +13,8 @@ import sys
 from argparse import Namespace
 from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import Any
+from pydoc_data.topics import topics
+from typing import Any, NamedTuple
 
 from benchmarks.common import model_stub
 from benchmarks.common.model_client import Client, in_parallel, user
@@ -23,10 +24,26 @@ from benchmarks.common.report import LOGS, say
 from benchmarks.common.usage import MODEL_SERVER, above_idle, idle_cores, layer_of
 
 LITELLM, VERSION = "LiteLLM", "1.108.22"
-CLIENTS, TOKENS = 4, 8
-CONNECTIONS = {"new": False, "kept": True}
+CLIENTS, MESSAGE_BYTES = 6, 4200
 #: The history is written after the response.
 SETTLE_SECONDS = 2
+
+
+class Workload(NamedTuple):
+    #: The highest acceptable ratio to LiteLLM's CPU time.
+    target: float
+    #: The share of --requests that a round sends.
+    share: float = 1
+    tokens: int = 8
+    stream_seconds: float = 0
+    prompt_bytes: int = 0
+
+
+WORKLOADS = {
+    "500-token stream": Workload(0.35, share=0.03, tokens=500, stream_seconds=10),
+    "420 KB prompt": Workload(1.5, share=0.2, prompt_bytes=420_000),
+    "8 tokens": Workload(1.3),
+}
 
 
 def litellm_program() -> Path:
@@ -63,11 +80,21 @@ def litellm(key: str) -> Iterator[tuple[int, int]]:
         yield session, port
 
 
-async def send(client: Client, count: int) -> None:
+async def send(client: Client, workload: Workload, count: int) -> None:
+    """All requests continue one new conversation, which has Python's documentation as its text."""
+    text = (secrets.token_hex(4) + "".join(topics.values()))[: workload.prompt_bytes]
+    earlier = [user(text[start : start + MESSAGE_BYTES])[0] for start in range(0, len(text), MESSAGE_BYTES)]
+
+    async def request(_number: int) -> None:
+        name, method = secrets.token_hex(4), client.stream if workload.stream_seconds else client.chat
+        messages = earlier + user(model_stub.prompt(name, workload.tokens, workload.stream_seconds))
+        if (await method(messages, workload.tokens)).required().text != "".join(
+            model_stub.text_tokens(name, workload.tokens)
+        ):
+            raise RuntimeError("A response has the wrong text, so the measurement is invalid.")
+
     async with client:
-        messages = (user(model_stub.prompt(secrets.token_hex(4), TOKENS, 0)) for _ in range(count))
-        for reply in await in_parallel(CLIENTS, count, lambda _number: client.chat(next(messages), TOKENS)):
-            reply.required()
+        await in_parallel(CLIENTS, count, request)
     await asyncio.sleep(SETTLE_SECONDS)
 
 
@@ -85,18 +112,20 @@ def cpu(lab: ModelLab, options: Namespace) -> dict[str, Any]:
             "litellm": functools.partial(Client, f"http://127.0.0.1:{port}", key=key),
             "platform": lab.edge,
         }
-        result: dict[str, Any] = {kind: {side: [] for side in sides} for kind in CONNECTIONS}
+        result: dict[str, Any] = {kind: {side: [] for side in sides} for kind in WORKLOADS}
         for client in sides.values():  # each worker process opens its connections
-            await send(client(), options.requests // 4)
+            await send(client(), WORKLOADS["8 tokens"], options.requests // 4)
+            await send(client(), Workload(0, stream_seconds=0.1), CLIENTS)
         for _ in range(options.rounds):
             idle = await idle_cores(lambda process: in_proxy(process) or in_platform(process), options.idle_seconds)
-            for kind, keep_alive in CONNECTIONS.items():
+            for kind, workload in WORKLOADS.items():
+                count = max(round(options.requests * workload.share), 1)
                 for side, client in sides.items():
                     with above_idle(in_proxy if side == "litellm" else in_platform, idle) as spent:
-                        await send(client(keep_alive=keep_alive), options.requests)
-                    each = {layer: round(1000 * seconds / options.requests, 2) for layer, seconds in spent.items()}
+                        await send(client(), workload, count)
+                    each = {layer: round(1000 * seconds / count, 2) for layer, seconds in spent.items()}
                     result[kind][side].append(each)
-                    say(f"{side}, {kind} connections: {sum(each.values()):.1f} ms {each}")
+                    say(f"{side}, {kind}: {sum(each.values()):.1f} ms {each}")
         return result
 
     with lab.stubs(), litellm(key) as proxy:
