@@ -27,7 +27,7 @@ options:
     type: int
     required: true
   maximum:
-    description: Upper limit of the result.
+    description: Upper limit of the result. V(0) means 16 on a host with a GPU, and 4 on other hosts.
     type: int
     default: 16
   allow_cpu:
@@ -114,12 +114,10 @@ def main() -> None:
     missing = sorted(set(given["models"]) - {model.name for model in models})
     if missing and not module.check_mode:
         module.fail_json(msg=f"Ollama lacks the models {', '.join(missing)}. Run sutazai.platform.models.")
-    memory = sizing.available_bytes(
-        memory_bytes() * given["memory_percent"] // 100,
-        [gpu.vram_bytes for gpu in gpus.of_host(module)],
-        given["allow_cpu"],
-    )
-    parallel, reason = sizing.parallel(models, memory, given["maximum"]) if models else (1, "No model is installed.")
+    vram = [gpu.vram_bytes for gpu in gpus.of_host(module)]
+    memory = sizing.available_bytes(memory_bytes() * given["memory_percent"] // 100, vram, given["allow_cpu"])
+    maximum = given["maximum"] or sizing.default_maximum(vram)
+    parallel, reason = sizing.parallel(models, memory, maximum) if models else (1, "No model is installed.")
     generating = [model.name for model in models if model.generates]
     loaded = [model.name for model in models if full_name(model.name) in running]
     if warning := sizing.shortfall(models, memory):

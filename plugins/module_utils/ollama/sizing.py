@@ -88,6 +88,11 @@ def available_bytes(host_share_bytes: int, vram_bytes: Sequence[int], allow_cpu:
     return min(usable, host_share_bytes) if allow_cpu else usable
 
 
+def default_maximum(vram_bytes: Sequence[int]) -> int:
+    """On a CPU, more than four slots make each response slower without raising the throughput (docs/understand/results.md)."""
+    return 16 if any(vram_bytes) else 4
+
+
 def parallel(models: Sequence[Model], memory_bytes: int, maximum: int) -> tuple[int, str]:
     """The number of slots with which all models stay loaded, and the reason for that number."""
     generating = [model for model in models if model.generates]

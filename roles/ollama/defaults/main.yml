@@ -15,7 +15,7 @@ ollama_address: "{{ platform_address }}"
 ollama_port: 11435
 ollama_client_groups: [agents]
 ollama_parallel: 0
-ollama_parallel_maximum: 16
+ollama_parallel_maximum: 0
 ollama_memory_percent: "{{ 'ollama' | sutazai.platform.memory_percent(alone_percent=80) }}"
 ollama_queue_maximum: 100
 ollama_queue_seconds: "{{ platform_model_deadline_seconds | default(900) | int }}"

@@ -159,9 +159,9 @@ argument_specs:
         type: int
         default: 0
       ollama_parallel_maximum:
-        description: Upper limit of the number of slots if O(main:ollama_parallel) is V(0).
+        description: Upper limit of the number of slots if O(main:ollama_parallel) is V(0). V(0) means 16 on a host with a GPU, and 4 on other hosts.
         type: int
-        default: 16
+        default: 0
       ollama_memory_percent:
         description: >-
           Percentage of the host's memory from which the role computes the number of slots. It is not enforced as a limit. The default is 80 on a

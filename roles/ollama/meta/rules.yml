@@ -22,8 +22,8 @@ rules:
       {{ __ollama_files | rejectattr('sha256', 'match', '^(sha256:)?[0-9a-fA-F]{64}$') | map(attribute='name') | join(', ') }}
   - holds: "{{ ollama_parallel | int(-1) >= 0 }}"
     otherwise: ollama_parallel must be 0 (automatic) or a positive number, but is {{ ollama_parallel }}.
-  - holds: "{{ ollama_parallel_maximum | int >= 1 }}"
-    otherwise: ollama_parallel_maximum must be at least 1, but is {{ ollama_parallel_maximum }}.
+  - holds: "{{ ollama_parallel_maximum | int >= 0 }}"
+    otherwise: ollama_parallel_maximum must be at least 0, but is {{ ollama_parallel_maximum }}.
   - holds: "{{ 1 <= ollama_memory_percent | int <= 100 }}"
     otherwise: ollama_memory_percent must be from 1 to 100, but is {{ ollama_memory_percent }}.
   - holds: "{{ ollama_environment | reject('match', '^[A-Za-z_][A-Za-z0-9_]*$') | length == 0 }}"

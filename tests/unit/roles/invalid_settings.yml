@@ -365,7 +365,7 @@ ollama:
     - [{ollama_models: [{name: small, sha256: *sum}]}, "Missing for: small"]
     - [{ollama_models: [{name: small, file: small.gguf, sha256: abc}]}, "for each file. Invalid: small"]
     - [{ollama_parallel: -1}, but is -1]
-    - [{ollama_parallel_maximum: 0}, but is 0]
+    - [{ollama_parallel_maximum: -1}, but is -1]
     - [{ollama_queue_maximum: -1}, but is -1]
     - [{ollama_context_length: 255}, but is 255]
     - [{ollama_memory_percent: 0}, but is 0]

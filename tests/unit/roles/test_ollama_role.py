@@ -83,7 +83,7 @@ def test_nvidia_uvm_is_loaded_only_where_the_driver_is_installed():
     ("name", "value"),
     [
         ("ollama_parallel", -1),
-        ("ollama_parallel_maximum", 0),
+        ("ollama_parallel_maximum", -1),
         ("ollama_memory_percent", 101),
         ("ollama_environment", {"OLLAMA_HOST": "0.0.0.0:11434"}),
         ("ollama_environment", {"A B": "1"}),

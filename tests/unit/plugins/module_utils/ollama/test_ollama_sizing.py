@@ -98,3 +98,7 @@ def test_models_that_do_not_fit_together_are_reported():
     models = [sizing.Model(name, True, False, 30 * 2**30, 2**30) for name in ("first", "second")]
     assert "need 63488 MiB with one slot, but have 43008 MiB" in sizing.shortfall(models, 42 * 2**30)
     assert sizing.shortfall(models[:1], 42 * 2**30) == ""
+
+
+def test_only_a_host_with_a_gpu_gets_more_than_four_slots_by_default():
+    assert [sizing.default_maximum(vram) for vram in ([], [0], [24 * 2**30])] == [4, 4, 16]
