@@ -23,6 +23,9 @@ releases:
         - Ollama's health check loads no model, and a watchdog kills its hung processes. A model can be as large as the RAM and GPU memory together allow.
         - A request can have 10 MiB, which fits photos and large batches of embeddings.
         - Results take at most 40 % of Redis, and 20 % for one tenant. Older ones are read from the history.
+        - While the history records nothing, the largest tenants get 429 before their results fill Redis.
+        - The history stores a conversation's earlier messages once, in the table ``agent_conversations``.
+        - An Ollama host without a GPU gets at most 4 slots by default. A waiting chat moves to a host that becomes free.
         - Host certificates renew themselves until the CA expires. The first run issues new ones, unless ``pki_renew_automatically`` is false.
         - An application can have several PostgreSQL databases. ``examples/durable_jobs`` runs durable jobs with DBOS and ``SUTAZAI_SLOT``.
         - New services get stable addresses where the kernels have IPVS. ``pull_policy`` and ``restart`` in ``depends_on`` apply.
