@@ -199,7 +199,7 @@ __patroni_history_rights: >-
 # The tables that it is in: one.
 __patroni_history_tables: "{{ patroni_partitioned_tables | selectattr('table', 'equalto', 'agent_data') | list if __patroni_history_rights else [] }}"
 # For the rows of tenants without a partition. As a default partition of agent_data, it would let a client's tenant ID block new partitions.
-__patroni_history_overflow_shape: &history_overflow
+__patroni_history_overflow_shape:
   table: agent_data_overflow
   columns:
     - {name: id, type: bigint}
@@ -216,7 +216,6 @@ __patroni_history_overflow_shape: &history_overflow
   convert: false
   convert_drop_old: false
 __patroni_history_conversations_shape:
-  <<: *history_overflow
   table: agent_conversations
   columns:
     - {name: tenant_id, type: int}
@@ -227,7 +226,8 @@ __patroni_history_conversations_shape:
   added_columns: []
   indexes: [{name: agent_conversations_parent, columns: [parent, tenant_id]}]
 __patroni_history_extra_tables: >-
-  {{ __patroni_history_tables | product([__patroni_history_overflow_shape, __patroni_history_conversations_shape]) | map('list') | map('combine') | list }}
+  {{ __patroni_history_tables | map('combine', __patroni_history_overflow_shape) | list
+     + __patroni_history_tables | map('combine', __patroni_history_overflow_shape, __patroni_history_conversations_shape) | list }}
 
 # The owner of the agents' memory, and the database of the same name. The workers create the tables.
 __patroni_agent_memory_name: sutazai_memory

@@ -14,7 +14,7 @@ from sutazai_runtime.clients.state import TTL_SECONDS
 # A result's key, and its entries in other keys.
 OVERHEAD_BYTES = 500
 # A hash of bytes by the hour of their results. Arguments: the hour, the bytes to add, the results' lifetime.
-_COUNT = """
+_COUNT = """#!lua flags=allow-oom
 if redis.call('HSETNX', KEYS[1], ARGV[1], 0) == 1 then
   for _, hour in ipairs(redis.call('HKEYS', KEYS[1])) do
     if (ARGV[1] - hour) * 3600 > tonumber(ARGV[3]) then redis.call('HDEL', KEYS[1], hour) end

@@ -171,7 +171,7 @@ class ModelClient:
 
         while attempts:
             address, may_queue = attempts.popleft()
-            others = [each for each in addresses if may_queue and each != address]
+            others = [each for each, was_full in attempts if may_queue and was_full]
             more = REPORT_START if others else {} if may_queue else NO_QUEUE
             request = request_to(address, "POST", more, content=content)
             call.while_queued = VacancyWatch(others, is_free).check if others else None
@@ -182,6 +182,8 @@ class ModelClient:
                     with model_call.running(call):
                         answer = api.send(request, stream=True)
                 except Vacancy as vacancy:
+                    # A host that is free because it fails must not attract the request again.
+                    attempts.remove((vacancy.address, True))
                     attempts.extendleft([(address, True), (vacancy.address, False)])
                     continue
                 except httpx.ReadTimeout:
