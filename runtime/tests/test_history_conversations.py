@@ -74,7 +74,7 @@ def test_rows_are_whole_without_the_table_and_stay_readable_with_it(database, wr
     try:
         write(f"[{old}]")
         queries.delete(reading, 700, [str(uuid.uuid4())])
-        retention.sweep(reading)
+        retention.delete_expired(reading, 30)
     finally:
         database.sql("ALTER TABLE absent RENAME TO agent_conversations")
     assert dict(database.sql("SELECT task_id::text, data FROM agent_data")) == by_task([old])
@@ -106,22 +106,28 @@ def test_any_order_of_branches_and_deletions_keeps_exactly_the_remaining_rows_me
         assert set(stored(database)) & set(names) == set(str(rows)) & set(names)
 
 
-@pytest.mark.parametrize("way", ["erasure", "retention", "SQL"])
-def test_each_kind_of_deletion_removes_the_messages_of_its_tenant(database, write, reading, way, monkeypatch):
+@pytest.mark.parametrize("rows", [6, 0], ids=["with rows", "after SQL"])
+@pytest.mark.parametrize("scope", [{}, {"agent_id": "a"}, None], ids=["tenant", "agent", "retention"])
+def test_each_kind_of_deletion_removes_the_messages_of_its_tenant(database, write, reading, scope, rows, monkeypatch):
     monkeypatch.setattr(retention, "BATCH_ROWS", 2)
     kept = {tenant: [turn("Sabc", tenant)] for tenant in (701, 70_000)}
     write(*messages_of([*(turn("Sabcdef"[:end]) for end in range(2, 8)), *kept[701], *kept[70_000]]))
-    if way == "erasure":
-        with contextlib.closing(Rows(settings_of(database, "history"))) as rows:
-            assert rows.erase(Scope(tenant_id=700, agent_id="a")) == 6
-    elif way == "retention":
-        database.sql("UPDATE agent_data SET created_at = '2001-01-01' WHERE tenant_id = 700")
-        assert retention.delete_expired(reading, 30) == 6
-    else:
+    if not rows:
         database.sql("DELETE FROM agent_data WHERE tenant_id = 700")
-        retention.sweep(reading)
+    with contextlib.closing(Rows(settings_of(database, "history"))) as history:
+        before = stored(database)
+        history.erase(Scope(tenant_id=700, agent_id="another"))
+        history.erase(Scope(tenant_id=700, task_id=uuid.uuid4()))
+        retention.delete_expired(reading, 30)
+        assert stored(database) == before, "a detached partition can return"
+        if scope is None:
+            database.sql("UPDATE agent_data SET created_at = '2001-01-01' WHERE tenant_id = 700")
+            database.sql("UPDATE agent_conversations SET created_at = created_at - interval '1 year'")
+            assert retention.delete_expired(reading, 30) == rows
+        else:
+            assert history.erase(Scope(tenant_id=700, **scope)) == rows
     assert database.sql("SELECT id FROM agent_conversations WHERE tenant_id = 700") == []
-    assert [read(reading, tenant) for tenant in kept] == [by_task(rows) for rows in kept.values()]
+    assert [read(reading, tenant) for tenant in kept] == list(map(by_task, kept.values()))
 
 
 def test_an_erasure_during_the_insertion_removes_the_messages(database, write, redis_settings, monkeypatch):

@@ -45,8 +45,11 @@ CREATE UNIQUE INDEX agent_data_task ON agent_data (task_id, tenant_id);
 CREATE INDEX agent_data_agent ON agent_data (tenant_id, agent_id, id);
 CREATE TABLE agent_data_overflow (id bigint, agent_id uuid, tenant_id int, data jsonb, created_at timestamp, task_id uuid,
     PRIMARY KEY (tenant_id, id), UNIQUE (task_id, tenant_id));
-CREATE TABLE agent_conversations (tenant_id int, id uuid, parent uuid, data jsonb, PRIMARY KEY (id, tenant_id, parent));
+CREATE TABLE agent_conversations (tenant_id int, id uuid, parent uuid, data jsonb, agent_id text, created_at timestamp,
+    PRIMARY KEY (id, tenant_id, parent));
 CREATE INDEX ON agent_conversations (parent, tenant_id);
+CREATE INDEX ON agent_conversations (tenant_id, agent_id);
+CREATE INDEX ON agent_conversations (created_at);
 CREATE USER history;
 GRANT INSERT, SELECT, DELETE ON agent_data, agent_data_overflow, agent_conversations TO history;
 GRANT USAGE ON SEQUENCE agent_data_id_seq TO history;

@@ -170,6 +170,21 @@ def test_a_request_moves_to_a_host_that_becomes_free_unless_it_has_started(pool,
     assert [first.asked, second.asked] == generated and first.held == 1
 
 
+def test_a_host_that_is_free_because_it_fails_attracts_a_request_only_once(pool, monkeypatch):
+    backend, (first, second) = pool
+    backend = model.HttpBackend(backend._settings.model_copy(update={"timeout_seconds": 60}))
+    monkeypatch.setattr(vacancy, "PROBE_SECONDS", 0)
+    first.full, second.full, first.holds = True, True, "queue"
+    with backend._servers.asking("127.0.0.2"), ThreadPoolExecutor() as threads:
+        result = threads.submit(backend.generate, REQUEST)
+        wait_for(lambda: first.held, "the request does not wait", 60)
+        second.status, second.full = 500, False
+        wait_for(lambda: first.held > 1, "the request does not return", 60)
+        time.sleep(1.5)
+        first.holds = ""
+        assert (result.result(), first.held, second.asked) == ("127.0.0.1", 2, 1)
+
+
 def test_a_question_that_no_server_takes_isnt_asked_twice(pool):
     backend, servers = pool
     for server in servers:

@@ -149,6 +149,7 @@ def test_a_tenant_cannot_fill_redis_while_the_history_records_nothing(
             accepted.append(TaskKeys(response.json()["task_id"], 31))
             time.sleep(0.05)  # an agent checks once a second, and this Redis is small
         assert (response.status_code, response.json()["code"]) == (429, "result_storage_full")
+        assert "sutazai_agent_result_storage_rejections_total 1.0" in running.http.get("/metrics").text
         assert len(accepted) > 100 and all(is_kept(state, keys) for keys in accepted)
         assert [post(32, 100).status_code for _ in range(3)] == [200] * 3
         with writer(tmp_path, variables):

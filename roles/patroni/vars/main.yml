@@ -222,9 +222,14 @@ __patroni_history_conversations_shape:
     - {name: id, type: uuid}
     - {name: parent, type: uuid}
     - {name: data, type: jsonb}
-  primary_key: [id, tenant_id, parent] # with tenant_id first, PostgreSQL could scan a whole tenant to find a parent
+    - {name: agent_id, type: text}
+    - {name: created_at, type: timestamp}
+  primary_key: [id, tenant_id, parent]
   added_columns: []
-  indexes: [{name: agent_conversations_parent, columns: [parent, tenant_id]}]
+  indexes:
+    - {name: agent_conversations_parent, columns: [parent, tenant_id]}
+    - {name: agent_conversations_agent, columns: [tenant_id, agent_id]}
+    - {name: agent_conversations_age, columns: [created_at]}
 __patroni_history_extra_tables: >-
   {{ __patroni_history_tables | map('combine', __patroni_history_overflow_shape) | list
      + __patroni_history_tables | map('combine', __patroni_history_overflow_shape, __patroni_history_conversations_shape) | list }}

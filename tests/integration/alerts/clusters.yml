@@ -174,6 +174,18 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: redis, host: redis-1}
             exp_annotations: {summary: "Redis on redis-1 is using 95% of maxmemory.", runbook: docs/alerts.md#redismemoryfull}
+  - name: agents reject a tenant for lack of space
+    interval: 1m
+    input_series:
+      - {series: 'sutazai_agent_result_storage_rejections_total{host="agent-1"}', values: 0x3 5x10}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: ResultStorageFull}
+      - eval_time: 6m
+        alertname: ResultStorageFull
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations: {summary: "Agents reject a tenant's requests, because its results would fill Redis.", runbook: docs/alerts.md#resultstoragefull}
+      - {eval_time: 12m, alertname: ResultStorageFull}
   - name: the gateways die, then the workers
     interval: 10s
     input_series:

@@ -16,6 +16,13 @@ groups:
         annotations:
           summary: Redis on {{ $labels.host }} is using {{ $value | humanizePercentage }} of maxmemory.
           runbook: docs/alerts.md#redismemoryfull
+      - alert: ResultStorageFull
+        expr: sum(increase(sutazai_agent_result_storage_rejections_total[5m])) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Agents reject a tenant's requests, because its results would fill Redis.
+          runbook: docs/alerts.md#resultstoragefull
       - alert: RedisUnreachable
         expr: >-
           (max by (job) (up{job="redis"}) == 0 or max by (job) (redis_up{job="redis"}) == 0)

@@ -80,7 +80,7 @@ class Admission:
     def __init__(self, redis: QuickRedis, consumers: Consumers, tenant_limit: int) -> None:
         self._redis, self._consumers, self._tenant_limit = redis, consumers, tenant_limit
         self._stopped: Collection[str] = ()
-        self._stopped_until = 0.0
+        self._stopped_until, self.space_rejections = 0.0, 0
         self._full_tenants, self._checked_tenants, self._checked_until = set[int](), set[int](), 0.0
 
     async def admit(self, consumer: str, request: TaskRequest, shared_id: str = "") -> Ticket:
@@ -148,6 +148,7 @@ class Admission:
             else:
                 self._redis.in_background(self._check_space(tenant))
         if tenant in self._full_tenants:
+            self.space_rejections += 1
             detail = (
                 f"Redis has no space for more results of the tenant {tenant} "
                 "until the history records them or they expire. Retry later"

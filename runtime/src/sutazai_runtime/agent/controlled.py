@@ -156,6 +156,10 @@ class ControlledService(QueueService):
         taken = await self._redis.run(*counters.TAKE_COMMAND)
         return [] if taken is UNAVAILABLE else counters.counts_in(taken)
 
+    def new_space_rejections(self) -> int:
+        count, self._admission.space_rejections = self._admission.space_rejections, 0
+        return count
+
     async def close(self) -> None:
         await self._redis.close()
         await super().close()

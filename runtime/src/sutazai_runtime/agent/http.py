@@ -69,6 +69,11 @@ class Metrics:
         # Prometheus' rate() misses the first request of a series that does not start at 0.
         for route in ("/v1/tasks", *BODIES):
             self.seconds.labels("POST", route)
+        self.space_rejections = Counter(
+            "sutazai_agent_result_storage_rejections",
+            "Requests rejected because Redis had no space for their results",
+            registry=self.registry,
+        )
         self.tokens = Counter(
             "sutazai_model_tokens",
             "Tokens that models have read and generated. Sum over all agents",
@@ -210,6 +215,7 @@ def create_http(
     @app.get("/metrics")
     async def get_metrics() -> Response:
         metrics.draining.set(health.draining)
+        metrics.space_rejections.inc(service.new_space_rejections())
         for labels, tokens in await service.new_tokens():
             metrics.tokens.labels(*labels).inc(tokens)
         return Response(generate_latest(metrics.registry), media_type=CONTENT_TYPE_LATEST)

@@ -111,6 +111,10 @@ class Service(Protocol):
         """The tokens that no agent has counted yet, by consumer, model and type."""
         return ()
 
+    def new_space_rejections(self) -> int:
+        """The requests since the last call that were rejected because Redis had no space for their results."""
+        return 0
+
     async def close(self) -> None: ...
 
 

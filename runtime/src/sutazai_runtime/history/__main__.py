@@ -43,7 +43,8 @@ def main(arguments: Sequence[str] | None = None) -> None:
         sys.exit(f"The history writer cannot start: {error}")
     for number in (signal.SIGTERM, signal.SIGINT):
         signal.signal(number, lambda *_: writer.stop())
-    threading.Thread(target=enforce, args=(Database(settings, STATEMENT_SECONDS), days), daemon=True).start()
+    if days:
+        threading.Thread(target=enforce, args=(Database(settings, STATEMENT_SECONDS), days), daemon=True).start()
     writer.run()
     tracing.send()
 

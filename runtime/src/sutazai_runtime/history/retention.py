@@ -1,8 +1,7 @@
-"""Deletes the history's rows after the retention period, and the messages that no row needs, in small transactions."""
+"""Deletes the history's rows after the retention period, in small transactions."""
 
 from __future__ import annotations
 
-import functools
 import logging
 import time
 from typing import Any, LiteralString, NoReturn
@@ -16,7 +15,7 @@ from sutazai_runtime.clients.history.queries import NEWEST
 from sutazai_runtime.core.settings import Settings
 
 BATCH_ROWS = 500
-INTERVAL_SECONDS, SWEEP_SECONDS = 3600, 86_400
+INTERVAL_SECONDS = 3600
 # An arbitrary key for the advisory lock, which keeps several writers from deleting at the same time.
 LOCK = 0x5355_5441_5A41_4901
 START = (-(2**31), -(2**63))
@@ -40,10 +39,7 @@ SELECT tenant_id, id, ARRAY(TABLE deleted), NOT expired AND EXISTS (
     SELECT FROM {table} AS history WHERE history.tenant_id = last.tenant_id AND history.id = last.id AND {recorded})
 FROM (SELECT * FROM batch ORDER BY tenant_id DESC, id DESC LIMIT 1) AS last
 """
-LEAVES: LiteralString = """
-SELECT tenant_id, id::text FROM agent_conversations AS node WHERE (id, tenant_id) > (%s::uuid, %s::int) AND data IS NULL
-ORDER BY node.id, tenant_id LIMIT %s
-"""
+EXPIRED: LiteralString = "created_at < (now() AT TIME ZONE 'UTC') - make_interval(days => %s)"
 
 log = logging.getLogger(__name__)
 
@@ -56,7 +52,9 @@ class RetentionSettings(Settings):
 
 def delete_expired(database: Database, days: int) -> int:
     """Returns the number of deleted rows. A writer that finds the lock taken leaves that table to the other writer."""
-    return sum(_delete_from(database, table, days) for table in database.tables())
+    deleted = sum(_delete_from(database, table, days) for table in database.tables())
+    conversations.release_orphans(database, EXPIRED, days)
+    return deleted
 
 
 def _delete_from(database: Database, table: LiteralString, days: int) -> int:
@@ -85,25 +83,11 @@ def _delete_from(database: Database, table: LiteralString, days: int) -> int:
         time.sleep(time.monotonic() - began)  # uses the connection for at most half of the time
 
 
-def sweep(database: Database) -> None:
-    """Deletes the messages of rows that an operator's SQL or an earlier release has deleted."""
-    position, began = (conversations.ROOT, START[0]), time.monotonic()
-    while database.has(conversations.TABLE) and (leaves := database.run(LEAVES, *position, BATCH_ROWS)):
-        database.transaction(functools.partial(conversations.release, database, leaves))
-        time.sleep(4 * (time.monotonic() - began))  # writers wait for the same locks
-        position, began = leaves[-1][::-1], time.monotonic()
-
-
 def enforce(database: Database, days: int) -> NoReturn:
-    """With 0 days, no row expires."""
-    next_sweep = time.monotonic() + INTERVAL_SECONDS
     while True:
         try:
-            if days and (deleted := delete_expired(database, days)):
+            if deleted := delete_expired(database, days):
                 log.info("deleted %d history rows that were older than %d days", deleted, days)
-            if time.monotonic() >= next_sweep:
-                sweep(database)
-                next_sweep = time.monotonic() + SWEEP_SECONDS
         # No error may stop the thread, because nothing would restart it.
         except Exception as error:
             log.warning("cannot delete expired history rows, retrying in an hour: %s", error)

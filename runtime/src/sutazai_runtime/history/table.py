@@ -123,6 +123,6 @@ def _insert_with(database: Database, query: LiteralString, rows: list[Row]) -> l
     inserted = database.run(query, storable(json.dumps([row for row, _omitted in parts.values()], ensure_ascii=False)))
     omitted = {task: conversation for task in inserted if (conversation := parts[task][1])}
     conversations.lock(database, (tenant for _task_id, tenant in omitted))
-    for (task_id, tenant), conversation in omitted.items():
-        conversations.store(database, tenant, task_id, conversation)
+    for (_task_id, tenant), conversation in omitted.items():
+        conversations.store(database, tenant, conversation)
     return inserted

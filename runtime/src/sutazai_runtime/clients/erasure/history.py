@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any
+from typing import Any, LiteralString
 
-from sutazai_runtime.clients.history import queries
+from sutazai_runtime.clients.history import conversations, queries
 from sutazai_runtime.clients.history.database import Database
 from sutazai_runtime.core.settings import HistorySettings
 from sutazai_runtime.schemas.erasure import Scope
 
 STATEMENT_SECONDS = 60
 DELETED_AT_ONCE = 2_000
+IN_SCOPE: LiteralString = "tenant_id = %s AND agent_id = coalesce(%s, agent_id) AND id = coalesce(%s::uuid, id)"
 
 
 class Rows:
@@ -33,6 +34,7 @@ class Rows:
         while found := queries.some(self._database, tenant, scope.agent_id, scope.task, DELETED_AT_ONCE, newest):
             queries.delete(self._database, tenant, found)
             deleted += len(found)
+        conversations.release_orphans(self._database, IN_SCOPE, tenant, scope.agent_id, scope.task)
         return deleted
 
     def close(self) -> None:
