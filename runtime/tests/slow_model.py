@@ -84,7 +84,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if "input" in body:
             model.requests.append(body)
             self.start()
-            self.send({"embeddings": [[0.5] * model.dimensions] * len(body["input"]), "prompt_eval_count": 1})
+            vectors = b",".join([json.dumps([0.5] * model.dimensions).encode()] * len(body["input"]))
+            self.wfile.write(b'{"embeddings": [%b], "prompt_eval_count": 1}' % vectors)
             return
         prompt = body.get("prompt") or TEMPLATE.format(body["messages"][-1]["content"])
         if body.get("_debug_render_only"):

@@ -160,6 +160,7 @@ def test_a_tenant_cannot_fill_redis_while_the_history_records_nothing(
         state.delete(keys.answer)
 
 
+@pytest.mark.timeout(600 + EMBEDDED_TEXTS / 200)
 @pytest.mark.parametrize("state", [2 * MEMORY], indirect=True)
 def test_one_tenants_embeddings_leave_space_for_another_tenants_chats(
     state, database, topology, broker_settings, redis_settings, tmp_path

@@ -11,6 +11,7 @@ from typing import Any, TypeVar
 from urllib.parse import quote
 
 import httpx
+from pydantic_core import from_json
 
 from sutazai_runtime.clients import model_call
 from sutazai_runtime.clients.host_client import HostClient
@@ -108,11 +109,11 @@ class ModelClient:
         return {"Authorization": f"Bearer {file.read_text(encoding='utf-8').strip()}"} if file else {}
 
     def _read(self, path: str, body: Mapping[str, Any], found: Callable[[Any], Found]) -> Found:
-        """What is looked for in an answer that comes as a whole."""
+        """Applies `found` to a JSON response. Pydantic's parser is faster than Python's for a batch of vectors."""
         with self._asked(path, body) as answer:
             text = answer.read().decode(errors="replace")
             with parsing(text):
-                return found(json.loads(text))
+                return found(from_json(text))
 
     @contextlib.contextmanager
     def _asked(self, path: str, body: Mapping[str, Any]) -> Iterator[httpx.Response]:

@@ -100,7 +100,7 @@ class OllamaEmbeddings(ModelClient):
     def _vectors(self, texts: Sequence[str], model: str, dimensions: int = 0, truncate: bool = True) -> Embedded:
         def found(said: Any) -> Embedded:
             pairs = zip(texts, said["embeddings"], strict=True)
-            vectors = [[float(number) for number in vector] for _text, vector in pairs]
+            vectors = [list(map(float, vector)) for _text, vector in pairs]
             return checked_vectors(vectors, dimensions), int(said.get("prompt_eval_count", 0))
 
         body: dict[str, Any] = {"model": model, "input": list(texts), "truncate": truncate}
