@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import getpass
 import json
 import os
 import subprocess
@@ -9,6 +10,7 @@ import subprocess
 import pytest
 from ansible.errors import AnsibleError
 
+from tests.integration.modules import run_ansible
 from tests.tools import runtime
 from tests.unit.roles.rendering import by_path
 from tests.unit.roles.test_celery_role import role
@@ -86,3 +88,18 @@ def test_what_the_package_refuses_the_role_refuses_before(tmp_path, wrong):
     assert done.returncode != 0 and "invalid task routes" in done.stderr
     with pytest.raises(AnsibleError, match=r"is not declared|out of range"):
         role(**wrong).value("__celery_workers")
+
+
+def test_a_removed_models_key_is_deleted_while_another_model_has_one(tmp_path):
+    keys, playbook = tmp_path / "model-keys", tmp_path / "play.json"
+    keys.mkdir(0o750)
+    (keys / "removed").touch()
+    task = {"include_role": {"name": "sutazai.platform.celery", "tasks_from": "configure", "rolespec_validate": False}}
+    playbook.write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": [task]}]))
+    variables = {"__celery_configuration": str(tmp_path), "__celery_user": getpass.getuser(), "__celery_files": []}
+    variables |= {"__celery_drop_ins": [], "__celery_models": [{"slug": "kept", "server": {"api_key": "secret"}}]}
+    done = run_ansible(
+        "ansible-playbook", "-i", "localhost,", "-c", "local", "-e", json.dumps(variables), str(playbook)
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert [each.name for each in keys.iterdir()] == ["kept"]

@@ -132,7 +132,9 @@ def _without_row(database: Database) -> LiteralString:
 def restore(database: Database, tenant: int, rows: Sequence[dict[str, Any]]) -> None:
     """Puts the omitted parts back into each row's `data`. A row whose segments were just deleted keeps its reference."""
     shortened = [data for data in rows if "chat" in data and REFERENCE in data]
-    found = shortened and database.run(ANCESTORS, [data[REFERENCE]["id"] for data in shortened], tenant, tenant)
+    if not shortened:
+        return
+    found = database.run(ANCESTORS, [data[REFERENCE]["id"] for data in shortened], tenant, tenant)
     segments = {each: (parent, items) for each, parent, items in found}
     for data in shortened:
         position, parts = uuid.UUID(data[REFERENCE]["id"]), []
