@@ -72,6 +72,13 @@ def test_the_oldest_results_expire_beyond_a_tenants_share_and_beyond_the_total(s
     )
 
 
+def test_an_old_result_beyond_the_budget_gets_no_new_grace_period(state):
+    keys = TaskKeys(str(uuid.uuid4()), 4)
+    state.first(keys.answer, {"status": "done"}, ttl_seconds=80_000)
+    ResultBudget(state, BudgetSettings()).add({keys: 3 * MEMORY})
+    assert state.client.ttl(keys.answer) <= 2
+
+
 def test_results_beyond_the_budget_are_read_and_repeated_from_the_history(
     state, database, topology, broker_settings, redis_settings, tmp_path
 ):

@@ -21,7 +21,7 @@ from sutazai_runtime.clients.task_keys import TaskKeys
 from sutazai_runtime.clients.unrecorded import OVERHEAD_BYTES
 from sutazai_runtime.core.settings import Settings
 
-# The time in which an agent that polls can still read a result that is beyond the budget.
+# The time in which an agent that polls can still read a new result that is beyond the budget.
 GRACE_SECONDS = 15
 MEMORY_SECONDS = 60
 # A sorted set of entries "<bytes> <key>" by their time in microseconds. The member `total` has the negative sum of their bytes.
@@ -48,6 +48,8 @@ redis.call('ZADD', KEYS[1], string.format('%.0f', -total), 'total')
 redis.call('EXPIRE', KEYS[1], ARGV[2])
 return beyond
 """
+# Arguments: the grace period, the results' lifetime. A result's age counts toward that period, except for its last 2 s.
+_EXPIRE = "return redis.call('EXPIRE', KEYS[1], math.max(ARGV[1] - (ARGV[2] - redis.call('TTL', KEYS[1])), 2), 'LT')"
 
 log = logging.getLogger(__name__)
 
@@ -81,7 +83,8 @@ class ResultBudget:
         # What a tenant's budget removes must not count toward the total, or one tenant would displace all others.
         kept = [entry for entry in entries.values() if entry not in beyond]
         beyond += self._list("all", memory * self._settings.memory_percent / 100, beyond, kept)
-        self._state.run_all([["EXPIRE", entry.partition(" ")[2], GRACE_SECONDS, "LT"] for entry in beyond])
+        seconds = GRACE_SECONDS, TTL_SECONDS["task"]
+        self._state.run_all([["EVAL", _EXPIRE, 1, entry.partition(" ")[2], *seconds] for entry in beyond])
 
     def _list(self, owner: str, budget: float, removed: list[str], added: list[str]) -> list[str]:
         arguments = [round(budget), TTL_SECONDS["task"], len(removed), *removed, *added]
