@@ -20,9 +20,11 @@ from sutazai_runtime.clients.inference import EchoBackend, answered
 from sutazai_runtime.clients.result_budget import GRACE_SECONDS, OVERHEAD_BYTES, BudgetSettings, ResultBudget
 from sutazai_runtime.clients.state import State, connect
 from sutazai_runtime.clients.task_keys import TaskKeys
+from sutazai_runtime.clients.unrecorded import count_commands
 from sutazai_runtime.core.partitioning import partition_names
 from sutazai_runtime.core.settings import HistorySettings
 from sutazai_runtime.history.table import insert
+from sutazai_runtime.history.writer import Batch, Writer
 from sutazai_runtime.schemas.history import row_of
 from sutazai_runtime.schemas.task import TaskRequest
 from tests.integration import redis_servers
@@ -140,6 +142,20 @@ def test_a_result_is_not_listed_if_the_history_has_another_one_with_its_id(state
     for row in (first, later, first):
         assert insert(connection, state, [f"[{row}]"], budget) == {}
     assert [len(each.args[0]) for each in budget.add.call_args_list] == [1, 0, 1]
+
+
+def test_a_row_counts_as_recorded_although_redis_failed_after_its_insertion(state, database, monkeypatch):
+    for name, value in database.settings.items():
+        monkeypatch.setenv(name, value)
+    request = TaskRequest(tenant_id=34, agent_id="a", prompt="Hi")
+    result = answered(EchoBackend(), request)
+    state.run_all(count_commands([result], 1))
+    running = Writer(Mock(), "writer", "history", Database(HistorySettings.load(), 60), lambda: state)
+    monkeypatch.setattr(ResultBudget, "add", Mock(side_effect=[redis.ConnectionError(), None, None]))
+    body = f"[{row_of(str(uuid.uuid4()), request, result)}]"
+    for _copy in range(2):
+        running._insert(Batch([], [body]))
+        assert state.client.hvals("task:{tenant-34}:unrecorded") == ["0"]
 
 
 @pytest.mark.parametrize("state", [MEMORY // 5], indirect=True)

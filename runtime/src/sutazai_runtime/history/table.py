@@ -43,29 +43,37 @@ WHERE tenant_id = (found ->> 0)::int AND task_id = (found ->> 2)::uuid
 
 
 def insert(
-    database: Database, state: State, messages: Sequence[str], budget: ResultBudget | None = None
+    database: Database,
+    state: State,
+    messages: Sequence[str],
+    budget: ResultBudget | None = None,
+    repeated: bool = False,
 ) -> dict[str, str]:
-    """Returns the messages that can never be written, with the reason for each."""
+    """Returns the messages that can never be written, with the reason for each.
+
+    If `repeated`, an earlier attempt may have inserted the rows and failed before it told Redis.
+    """
     rows = {message: rows_in(message) for message in messages}
     refused = {message: "it is not a list of history rows" for message, found in rows.items() if found is None}
     valid = [row for found in rows.values() for row in found or ()]
     dated = [Dated(row["tenant_id"], row["data"]["agent_id"], row["task_id"], row["answered_at"]) for row in valid]
+    kept = [row for row, is_erased in zip(valid, erased(state, dated), strict=True) if not is_erased]
     try:
-        inserted = _insert(
-            database, [row for row, is_erased in zip(valid, erased(state, dated), strict=True) if not is_erased]
-        )
+        inserted = _insert(database, kept)
     except psycopg.Error as error:
         if not is_hopeless(error):
             raise
         if len(messages) > 1:
-            return {key: why for message in messages for key, why in insert(database, state, [message], budget).items()}
+            singly = (insert(database, state, [message], budget, repeated) for message in messages)
+            return {message: why for each in singly for message, why in each.items()}
         # The error's details would contain the row.
         refused[messages[0]] = error.diag.message_primary or type(error).__name__
     else:
         if budget:
             budget.add(_result_sizes(database, valid, set(inserted)))
             results = {_task_of(row): row["data"].get("answer") for row in valid}
-            recorded = (result for task in inserted if isinstance(result := results[task], dict))
+            duplicates = set() if repeated else set(map(_task_of, kept)).difference(inserted)
+            recorded = (each for task, each in results.items() if task not in duplicates and isinstance(each, dict))
             state.unconfirmed.run_all(unrecorded.count_commands(recorded, -1))
     # An erasure may have started during the insertion, and missed the rows.
     if late := [task for task, is_erased in zip(dated, erased(state, dated), strict=True) if is_erased]:

@@ -155,11 +155,11 @@ class Writer(BrokerConnection):
                 self.wake()
 
     def _insert(self, batch: Batch) -> None:
-        complaint = ""
+        complaint, repeated = "", any(message.delivery_info.get("redelivered") for message in batch.messages)
         while True:
             try:
                 began = time.time_ns()
-                batch.refused = insert(self._database, self._state(), batch.bodies, self._budget())
+                batch.refused = insert(self._database, self._state(), batch.bodies, self._budget(), repeated)
                 for body in batch.bodies:
                     for traceparent in traces_of(body) if body not in batch.refused else ():
                         tracing.happened("postgresql", began, tracing.came_with({"traceparent": traceparent}))
@@ -169,6 +169,7 @@ class Writer(BrokerConnection):
                 return
             # Also a table or a right that isn't there yet. Whatever it is, the messages are still the broker's.
             except Exception as error:
+                repeated = True
                 if str(error) != complaint:
                     complaint = str(error)
                     log.warning("cannot write the history to PostgreSQL, retrying: %s", complaint)
