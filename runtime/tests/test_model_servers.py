@@ -35,6 +35,7 @@ class Server:
         self.full, outer = False, self
         #: Where requests wait: in the "queue", or while the model reads the "prompt".
         self.holds, self.held, self.probes = "", 0, 0
+        self.waited = list[int]()
 
         class Handler(http.server.BaseHTTPRequestHandler):
             def do_GET(self):
@@ -52,6 +53,7 @@ class Server:
                 if outer.holds == "prompt" and self.headers["Expect"]:
                     self.wfile.write(b"HTTP/1.1 100 Continue\r\n\r\n")
                 outer.held += 1
+                outer.waited.append(int(self.headers[vacancy.WAITED_HEADER]))
                 while outer.holds:
                     if select.select([self.connection], [], [], 0.02)[0]:
                         return
@@ -183,6 +185,7 @@ def test_a_host_that_is_free_because_it_fails_attracts_a_request_only_once(pool,
         time.sleep(1.5)
         first.holds = ""
         assert (result.result(), first.held, second.asked) == ("127.0.0.1", 2, 1)
+    assert first.waited[1] > first.waited[0]
 
 
 def test_a_question_that_no_server_takes_isnt_asked_twice(pool):

@@ -68,7 +68,7 @@ class Guard:
         self.manual = socket.create_server(("127.0.0.1", 0))  # the test accepts its connections
         self.manual.settimeout(30)
 
-    def start(self) -> subprocess.Popen:
+    def start(self, queue_maximum: int) -> subprocess.Popen:
         manual_port = self.manual.getsockname()[1]
         groups = {"agents": ["agent-1"], "agents_removed": ["leaving-1"], "redis_removed": ["redis-1"]}
         role = Role(
@@ -88,7 +88,7 @@ class Guard:
                 {"path": "/chat", "port": manual_port, "hosts": True, "queued": True},
                 {"path": "/embed", "port": manual_port, "hosts": True, "queued": True, "queue_name": "embeddings"},
             ],
-            guard_queue_maximum=1,
+            guard_queue_maximum=queue_maximum,
         )
         template = role.directory / "templates/guard.cfg.j2"
         text = role.expression(f"{{{{ lookup('ansible.builtin.template', '{template}') }}}}")
@@ -153,9 +153,9 @@ class Guard:
 
 
 @pytest.fixture(scope="module")
-def guard(tmp_path_factory) -> Iterator[Guard]:
+def guard(tmp_path_factory, request) -> Iterator[Guard]:
     made = Guard(tmp_path_factory.mktemp("guard"))
-    process = made.start()
+    process = made.start(getattr(request, "param", 1))
     try:
         until = time.monotonic() + 60
         while not made.ask("/"):
@@ -269,6 +269,17 @@ def test_a_client_that_disconnects_leaves_the_queue(guard):
         guard.wait_for_sessions(1, 0)
     with closing(guard.send("/chat/next")):
         guard.accept("/chat/next").close()
+
+
+@pytest.mark.parametrize("guard", [2], indirect=True)
+def test_a_request_that_returns_to_the_queue_keeps_its_place(guard):
+    with closing(guard.send("/chat")), guard.accept("/chat") as server, closing(guard.send("/chat/later")):
+        guard.wait_for_sessions(1, 1)
+        with closing(guard.send("/chat/earlier", {"X-Sutazai-Waited-Ms": "100000"})):
+            guard.wait_for_sessions(1, 2)
+            server.close()
+            guard.accept("/chat/earlier").close()
+            guard.accept("/chat/later").close()
 
 
 def test_a_named_queue_has_its_own_slots(guard):

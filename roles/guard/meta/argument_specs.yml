@@ -55,7 +55,8 @@ argument_specs:
           queued:
             description: >-
               Whether to limit concurrent requests to O(main:guard_parallel) and queue the rest. If all slots are in use, a request with the header
-              C(X-Sutazai-No-Queue) set to C(1) gets HTTP 429 immediately. A client that disconnects frees its slot.
+              C(X-Sutazai-No-Queue) set to C(1) gets HTTP 429 immediately. C(X-Sutazai-Waited-Ms) queues a request as if it had arrived that much earlier.
+              A client that disconnects frees its slot.
             type: bool
             default: false
           slots:

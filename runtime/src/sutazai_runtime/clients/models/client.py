@@ -17,7 +17,7 @@ from sutazai_runtime.clients import model_call
 from sutazai_runtime.clients.host_client import HostClient
 from sutazai_runtime.clients.models.interruptible import InterruptibleTransport
 from sutazai_runtime.clients.models.servers import Busy, MalformedCall, ModelServers, error_for
-from sutazai_runtime.clients.models.vacancy import PROBE_SECONDS, REPORT_START, Vacancy, VacancyWatch
+from sutazai_runtime.clients.models.vacancy import PROBE_SECONDS, REPORT_START, WAITED_HEADER, Vacancy, VacancyWatch
 from sutazai_runtime.core import tracing
 from sutazai_runtime.core.errors import InvalidRequest, NoServer, Refused, Unavailable
 from sutazai_runtime.core.settings import InferenceSettings, ModelSettings
@@ -170,7 +170,9 @@ class ModelClient:
             status = api.send(request_to(address, "GET", NO_QUEUE, timeout=PROBE_SECONDS)).status_code
             return status in (404, 405)
 
+        began = time.monotonic()
         while attempts:
+            headers[WAITED_HEADER] = str(int(1000 * (time.monotonic() - began)))
             address, may_queue = attempts.popleft()
             others = [each for each, was_full in attempts if may_queue and was_full]
             more = REPORT_START if others else {} if may_queue else NO_QUEUE

@@ -11,6 +11,8 @@ from sutazai_runtime.clients import model_call
 
 # Ollama and llama-server send "100 Continue" when they get such a request. Until then, it is in the queue of their proxy.
 REPORT_START = {"Expect": "100-continue"}
+# Gives a request its place in the queue back, if another one took the free slot first.
+WAITED_HEADER = "X-Sutazai-Waited-Ms"
 PROBE_SECONDS = 1.0
 
 
