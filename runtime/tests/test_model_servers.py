@@ -16,8 +16,8 @@ import pytest
 from servers_here import wait_for
 
 from sutazai_runtime import inference as model
+from sutazai_runtime.clients.models import client, vacancy
 from sutazai_runtime.clients.models import servers as model_servers
-from sutazai_runtime.clients.models import vacancy
 from sutazai_runtime.core.settings import InferenceSettings
 from sutazai_runtime.schemas.messages import Chat, Message
 from tests.integration import redis_servers
@@ -227,3 +227,21 @@ def test_it_shows_the_hosts_certificate_and_the_next_one_as_soon_as_there_is_one
         assert server.clients == ["localhost"] * 3
     finally:
         server.stop()
+
+
+@pytest.mark.parametrize(("gap", "most_wakeups"), [(0, 0), (0.02, 300), (1, 1000)])
+def test_tokens_are_read_in_batches_with_a_bounded_delay(monkeypatch, gap, most_wakeups):
+    sleeps, first_token = [], 300
+    clock = types.SimpleNamespace(monotonic=lambda: first_token + sum(sleeps), sleep=sleeps.append)
+    monkeypatch.setattr(client, "time", clock)
+
+    def tokens():
+        for number in range(500):
+            if number * gap > sum(sleeps):
+                clock.sleep(number * gap - sum(sleeps))
+            yield str(number)
+
+    for number, text in zip(range(500), client.batched(tokens()), strict=True):
+        assert text == str(number)
+        assert sum(sleeps) - number * gap <= min(0.03 * number * gap, 0.12)
+    assert len(sleeps) <= most_wakeups

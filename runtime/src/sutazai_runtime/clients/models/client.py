@@ -33,6 +33,9 @@ PROXY_WITHOUT_SERVER = "No server is available"
 # The proxy has a queue for each model. It reads only the start of a body.
 MODEL_HEADER = "X-Sutazai-Model"
 FIRST_PAUSE_SECONDS, LONGEST_PAUSE_SECONDS = 0.1, 2.0
+# Batching delays a token by at most this share of the generation so far, and by at most this time.
+BATCH_SHARE, LONGEST_BATCH_SECONDS = 0.03, 0.12
+BUFFERED_READ_SECONDS = 0.002
 
 
 @contextlib.contextmanager
@@ -43,10 +46,22 @@ def parsing(text: str) -> Iterator[None]:
         raise Refused(f"the model server returned an unexpected response: {text[:200]}") from error
 
 
+def batched(texts: Iterator[str]) -> Iterator[str]:
+    """Lets tokens collect in the socket, because waking up for each one costs more CPU time than processing it."""
+    yield next(texts, "")
+    began = read_at = time.monotonic()
+    for text in texts:
+        has_waited = time.monotonic() - read_at > BUFFERED_READ_SECONDS
+        yield text
+        if has_waited:
+            time.sleep(min(BATCH_SHARE * (read_at - began), LONGEST_BATCH_SECONDS))
+        read_at = time.monotonic()
+
+
 def lines_of(response: httpx.Response) -> Iterator[str]:
     """httpx's iter_lines also splits at U+0085 and U+2028, which a model can generate."""
     rest = ""
-    for text in response.iter_text():
+    for text in batched(response.iter_text()):
         *lines, rest = (rest + text).split("\n")
         yield from lines
     if rest:
