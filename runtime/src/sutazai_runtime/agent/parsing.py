@@ -6,7 +6,6 @@ Workers do not apply these limits, so a queued task stays valid when an operator
 from __future__ import annotations
 
 import math
-import re
 import uuid
 from collections.abc import Sequence
 from http import HTTPStatus
@@ -32,8 +31,6 @@ MAX_HEADER_CHARACTERS = 1024
 MAX_INTEGER = 2**64 - 1
 # An error message quotes at most this much of a name that the client chose.
 QUOTED_CHARACTERS = 64
-# PostgreSQL cannot store NUL, and UTF-8 cannot encode half of a surrogate pair.
-FORBIDDEN = re.compile("[\0\ud800-\udfff]")
 # In a queued message, Kombu would decode such an object as a Python value.
 KOMBU_KEYS = {"__type__", "__value__"}
 # Only the body's size limits an image.
@@ -166,8 +163,15 @@ def _check_length(length: int, limit: int, unit: str, location: Location) -> Non
 
 
 def _check_characters(text: str, location: Location) -> None:
-    if ("\0" in text or not text.isascii()) and (found := FORBIDDEN.search(text)):
-        raise invalid((location, f"Input should not contain the character U+{ord(found[0]):04X}"))
+    """PostgreSQL cannot store NUL, and UTF-8 cannot encode half of a surrogate pair."""
+    position = text.find("\0")
+    try:
+        if not text.isascii():
+            text.encode()
+    except UnicodeEncodeError as error:
+        position = error.start
+    if position >= 0:
+        raise invalid((location, f"Input should not contain the character U+{ord(text[position]):04X}"))
 
 
 def _check_passage_ids(request: StoreRequest) -> None:

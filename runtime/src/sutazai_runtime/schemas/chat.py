@@ -7,6 +7,8 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any, ClassVar
 
+from pydantic_core import to_json
+
 from sutazai_runtime.schemas.messages import Chat
 from sutazai_runtime.schemas.task import Backend, TaskRequest
 
@@ -18,9 +20,8 @@ class ChatRequest(TaskRequest):
     chat: Chat
 
     def digest(self) -> str:
-        """The same whether somebody reads along or not."""
-        text = super().digest() + self.chat.model_dump_json(exclude={"stream"})
-        return hashlib.sha256(text.encode()).hexdigest()
+        """The same with and without streaming. `model_dump_json` would spend most of its time on decoding the bytes."""
+        return hashlib.sha256(super().digest().encode() + to_json(self.chat, exclude={"stream"})).hexdigest()
 
     def ask(self, backend: Backend, tell: Callable[[str], None]) -> dict[str, Any]:
         return backend.chat(self.chat, tell if self.chat.stream else lambda _text: None)

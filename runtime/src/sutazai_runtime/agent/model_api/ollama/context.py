@@ -6,9 +6,10 @@ Ollama returns the conversation's tokens. The agent has no tokenizer, so its num
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Sequence
 
-from sutazai_runtime.agent.parsing import FORBIDDEN, invalid
+from sutazai_runtime.agent.parsing import invalid
 from sutazai_runtime.schemas.messages import Message
 
 # No tokenizer has this token.
@@ -37,5 +38,5 @@ def decoded(context: Sequence[int]) -> list[Message]:
     if context[0] != MARKER or not isinstance(texts, list) or not all(isinstance(text, str) for text in texts):
         raise invalid((("context",), "Input should be the context of an earlier response of this API"))
     # A model can write characters that a request must not contain.
-    cleaned = (FORBIDDEN.sub("", text) for text in texts)
+    cleaned = (re.sub("[\0\ud800-\udfff]", "", text) for text in texts)
     return [Message(role="assistant" if index % 2 else "user", content=text) for index, text in enumerate(cleaned)]
