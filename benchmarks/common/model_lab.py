@@ -123,6 +123,16 @@ class ModelLab:
             self.on_each(hosts, f"rm -f {path}; rmdir {path.parent} || true; {restart}")
 
     @contextlib.contextmanager
+    def without_autoscaler(self) -> Iterator[None]:
+        """Otherwise the start of new workers and agents would count toward the requests."""
+        try:
+            self.on_each(HOSTS, "systemctl stop sutazai-autoscaler")
+            self.wait_for_agents()
+            yield
+        finally:
+            self.on_each(HOSTS, "systemctl start sutazai-autoscaler")
+
+    @contextlib.contextmanager
     def stub_script(self, hosts: Sequence[str]) -> Iterator[None]:
         try:
             self.on_each(

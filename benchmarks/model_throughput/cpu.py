@@ -128,5 +128,5 @@ def cpu(lab: ModelLab, options: Namespace) -> dict[str, Any]:
                     say(f"{side}, {kind}: {sum(each.values()):.1f} ms {each}")
         return result
 
-    with lab.stubs(), litellm(key) as proxy:
+    with lab.without_autoscaler(), lab.stubs(), litellm(key) as proxy:
         return {"litellm": VERSION, "requests": options.requests, **asyncio.run(measure(*proxy))}
