@@ -22,7 +22,12 @@ POWER_FAULTS = ("stop_host", "stop_hosts")
 FAULTS = (*PROCESS_FAULTS, *NETWORK_FAULTS, *POWER_FAULTS, "fill_disk")
 FILL_FILE = "sutazai-failover-fill"
 # Takes the space that users other than root have. Some file systems refuse the last blocks, so the remaining space decides.
-FILL = 'free() { echo $(($(stat -f -c "%a * %S" "$1"))); }; fallocate -l "$(free "$1")" "$2"; [ "$(free "$1")" -lt 1048576 ]'
+# Each step takes half: tmpfs allocates nothing if the service has written since the space was measured.
+FILL = (
+    'free() { echo $(($(stat -f -c "%a * %S" "$1"))); }; size=0; for step in $(seq 48); do '
+    'half=$(($(free "$1") / 2)); fallocate -o "$size" -l "$half" "$2" || break; size=$((size + half)); '
+    'done; [ "$(free "$1")" -lt 1048576 ]'
+)
 
 
 class Impossible(Exception):
