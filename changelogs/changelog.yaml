@@ -54,6 +54,7 @@ releases:
         - The migration's PostgreSQL subscriptions verify the other server.
         - A node that ``scale`` removes no longer keeps the applications' store passwords and mounted files.
       bugfixes:
+        - Without ``any_errors_fatal`` in ``ansible.cfg``, ``failover_test`` injected its fault although the cluster had failed the health check.
         - Redis keeps the writes of transactions and scripts when it loads its AOF. Before, a restart of all its hosts lost the recent ones.
         - A model request is generated once. A retry joins the running request, and a busy or loading model server no longer uses up its retries.
         - A temporary failure is no longer stored under an ``Idempotency-Key``, and gets 503 instead of 502.

@@ -6,6 +6,7 @@
 # The first play checks that faults are allowed before it connects to any host.
 - name: Check that failover tests are allowed
   hosts: clients:consul_servers:rabbitmq:redis:postgresql
+  any_errors_fatal: true
   gather_facts: false
   tasks:
     - name: Check that the inventory allows fault injection
@@ -18,6 +19,7 @@
 
 - name: Prepare the test client and the cluster members
   hosts: clients:consul_servers:rabbitmq:redis:postgresql
+  any_errors_fatal: true
   become: true
   gather_subset: [min, network, hardware, virtual] # what every play gathers, as facts are cached
   roles:
@@ -25,6 +27,7 @@
 
 - name: Run the failover tests
   hosts: clients:consul_servers:rabbitmq:redis:postgresql
+  any_errors_fatal: true
   become: true
   gather_facts: false
   vars:

@@ -41,7 +41,6 @@ def small_redis_disks(platform: Platform) -> Iterator[None]:
     """A container's file system is the lab machine's own, which the fault refuses to fill."""
     for node in platform.group("redis"):
         node.run(MOVE_TO_TMPFS)
-    wait_until_healthy()
     yield
     for node in platform.group("redis"):
         node.run(MOVE_TO_DISK)
@@ -49,6 +48,7 @@ def small_redis_disks(platform: Platform) -> Iterator[None]:
 
 def inject(component: str, fault: str, results) -> None:
     """The playbook fails if an acknowledged write is lost or the cluster does not recover."""
+    wait_until_healthy()  # an earlier test waited only for its own cluster
     options = {"failover_component": component, "failover_fault": fault, "failover_results_directory": str(results)}
     # The probe is an asynchronous task, which never starts under Mitogen.
     play("failover_test.yml", "-e", json.dumps(options), lab=dataclasses.replace(LAB, strategy="linear"))

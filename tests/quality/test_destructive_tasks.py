@@ -122,10 +122,11 @@ def test_a_task_that_only_inspects_stops_and_deletes_nothing() -> None:
 def test_risky_plays_take_one_host_at_a_time_or_stop_all_hosts_at_a_failure() -> None:
     """The user's ansible.cfg may lack any_errors_fatal."""
     risky = "/(restore|rotate|recover|rebuild|check_keys|move_memory|replace/forget|drain/|offsite/(fetch|post|val))"
+    risky += "|/failover_test|: Validate the upgrade"
     for name in set(ansible_files()) - {"playbooks/parts/restart.yml"}:  # its caller sets the number of hosts
         for play in (play for play in as_list(load_yaml(CHECKOUT / name)) if "hosts" in play):
             title = f"{name}: {play['name']}"
             if re.search("at a time|: Rolling restart", title):
                 assert play.get("serial") == 1, title
-            elif re.search(risky, name) and not re.search("drill|_inventory|archived|: Verify the|: Finish", title):
+            elif re.search(risky, title) and not re.search("drill|_inventory|archived|: Verify the|: Finish", title):
                 assert play.get("any_errors_fatal") is True or play.get("serial") == 1, title

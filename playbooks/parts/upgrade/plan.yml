@@ -35,6 +35,7 @@
 
 - name: Validate the upgrade and download the new versions
   hosts: all
+  any_errors_fatal: true
   become: true
   gather_subset: [min, network, hardware, virtual]
   tasks:

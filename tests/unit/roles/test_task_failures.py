@@ -60,3 +60,20 @@ def test_a_failed_rabbitmq_import_still_resets_the_administrators_password(tmp_p
     done = platform.run(rabbitmq_restore_from="backup.json", rabbitmq_admin_user="admin", rabbitmq_admin_password="new")
     assert done.returncode != 0 and "The import was interrupted" in done.stdout, done.stdout
     assert platform.noted() == ["admin new"]
+
+
+@pytest.mark.parametrize(("unhealthy", "steps"), [("", ["probe", "fault", "heal", "report"]), ("b", [])])
+def test_a_failover_test_injects_no_fault_into_an_unhealthy_cluster(tmp_path, monkeypatch, unhealthy, steps) -> None:
+    """The client takes no part in the health check, and by default continues after other hosts have failed."""
+    monkeypatch.setenv("ANSIBLE_ANY_ERRORS_FATAL", "false")
+    parts = [f"roles/failover/{part}" for part in ("tasks", "defaults", "vars")]
+    platform = Platform(tmp_path, "failover_test", {"clients": ["client"], "postgresql": ["a", "b"]}, {}, parts)
+    platform.write("playbooks/parts/check_keys.yml", [{"hosts": "client", "tasks": []}])
+    platform.write("roles/patroni/tasks/verify.yml", platform.verify({}))
+    for module in ("check_rules", "packages", "failover_probe"):
+        platform.write(f"plugins/action/{module}.py", STUB.format(result={}))
+    for step in ("probe", "fault", "heal", "report"):
+        platform.write(f"roles/failover/tasks/{step}.yml", [platform.note(step) | {"run_once": True}])
+    pauses = {"failover_before_seconds": 1, "failover_after_seconds": 1}
+    done = platform.run(unhealthy=unhealthy, failover_allowed=True, platform_name="test", **pauses)
+    assert (bool(done.returncode), platform.noted()) == (bool(unhealthy), steps), done.stdout
