@@ -126,6 +126,8 @@ def cpu(lab: ModelLab, options: Namespace) -> dict[str, Any]:
                     each = {layer: round(1000 * seconds / count, 2) for layer, seconds in spent.items()}
                     result[kind][side].append(each)
                     say(f"{side}, {kind}: {sum(each.values()):.1f} ms {each}")
+                    if sum(each.values()) <= 0:
+                        raise RuntimeError("The lab was busier without requests. Wait until it is idle, and run again.")
         return result
 
     with lab.without_autoscaler(), lab.stubs(), litellm(key) as proxy:
