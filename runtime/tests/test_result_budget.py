@@ -15,6 +15,7 @@ from servers_here import agent, environment, partition_worker, served, wait_for,
 from slow_model import SlowModel
 from test_history_servers import database, writer
 
+from sutazai_runtime.clients.erasure.marks import mark
 from sutazai_runtime.clients.history.database import Database
 from sutazai_runtime.clients.inference import EchoBackend, answered
 from sutazai_runtime.clients.result_budget import GRACE_SECONDS, OVERHEAD_BYTES, BudgetSettings, ResultBudget
@@ -25,6 +26,7 @@ from sutazai_runtime.core.partitioning import partition_names
 from sutazai_runtime.core.settings import HistorySettings
 from sutazai_runtime.history.table import insert
 from sutazai_runtime.history.writer import Batch, Writer
+from sutazai_runtime.schemas.erasure import Scope
 from sutazai_runtime.schemas.history import row_of
 from sutazai_runtime.schemas.task import TaskRequest
 from tests.integration import redis_servers
@@ -144,18 +146,27 @@ def test_a_result_is_not_listed_if_the_history_has_another_one_with_its_id(state
     assert [len(each.args[0]) for each in budget.add.call_args_list] == [1, 0, 1]
 
 
-def test_a_row_counts_as_recorded_although_redis_failed_after_its_insertion(state, database, monkeypatch):
+@pytest.mark.parametrize(("tenant", "event"), [(34, "Redis error"), (35, "redelivery"), (36, "erasure")])
+def test_a_row_counts_as_recorded_without_a_new_insertion(state, database, monkeypatch, tenant, event):
     for name, value in database.settings.items():
         monkeypatch.setenv(name, value)
-    request = TaskRequest(tenant_id=34, agent_id="a", prompt="Hi")
+    request = TaskRequest(tenant_id=tenant, agent_id="a", prompt="Hi")
     result = answered(EchoBackend(), request)
     state.run_all(count_commands([result], 1))
-    running = Writer(Mock(), "writer", "history", Database(HistorySettings.load(), 60), lambda: state)
-    monkeypatch.setattr(ResultBudget, "add", Mock(side_effect=[redis.ConnectionError(), None, None]))
+    history = Database(HistorySettings.load(), 60)
+    running = Writer(Mock(), "writer", "history", history, lambda: state)
     body = f"[{row_of(str(uuid.uuid4()), request, result)}]"
-    for _copy in range(2):
+    if event == "Redis error":
+        monkeypatch.setattr(ResultBudget, "add", Mock(side_effect=[redis.ConnectionError(), None, None]))
+    elif event == "redelivery":
+        insert(history, state, [body])
+    else:
+        mark(state, Scope(tenant_id=tenant), time.time() + 1)
+    running._insert(Batch([Mock(delivery_info={"redelivered": event == "redelivery"})], [body]))
+    assert state.client.hvals(f"task:{{tenant-{tenant}}}:unrecorded") == ["0"]
+    if event != "erasure":  # a worker can publish a row twice
         running._insert(Batch([], [body]))
-        assert state.client.hvals("task:{tenant-34}:unrecorded") == ["0"]
+        assert state.client.hvals(f"task:{{tenant-{tenant}}}:unrecorded") == ["0"]
 
 
 @pytest.mark.parametrize("state", [MEMORY // 5], indirect=True)

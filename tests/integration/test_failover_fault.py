@@ -256,6 +256,10 @@ def test_several_hosts_are_all_powered_on_again_even_if_one_command_fails(host, 
 def test_a_disk_is_full_until_the_fault_is_reverted(host):
     disk = host.home / "disk"
     disk.mkdir()
+    # The service writes between the measurement of the free space and its allocation.
+    fallocate = host.home / "bin" / "fallocate"
+    fallocate.write_text(f'#!/bin/sh\necho row >> {disk}/data\nexec /usr/bin/fallocate "$@"\n')
+    fallocate.chmod(0o755)
     subprocess.run(["mount", "-t", "tmpfs", "-o", "size=8m", "tmpfs", disk], check=True)
     try:
         running = host.start(fault="fill_disk", directory=str(disk), hold_seconds=600)
