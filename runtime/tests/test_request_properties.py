@@ -10,9 +10,12 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 from in_process import InProcessAgent
 
+from sutazai_runtime.agent.model_api.ollama import context
+
 AGENT = InProcessAgent()
 SEEDED = settings(derandomize=True, database=None, max_examples=40, suppress_health_check=list(HealthCheck))
 CHAT, UUID = "/v1/chat/completions", "6f2c1a5e-8d0b-4c57-9a43-2b1e7f0c9d11"
+OLLAMA = "/v1/ollama/api"
 WHOSE = {"tenant_id": 42, "agent_id": "agent-1", "task_id": UUID}
 MESSAGES = [{"role": "system", "content": "a"}, {"role": "user", "content": [{"type": "text", "text": "b"}]}]
 OPTIONS = {"temperature": 1, "top_p": 1, "seed": 1, "stop": ["z"], "max_tokens": 9, "max_completion_tokens": 9}
@@ -62,6 +65,21 @@ VALID = {
     },
     "/v1/completions": {"prompt": ["a"], "echo": False, **STREAM},
     "/v1/embeddings": {"input": ["a", "b"], "model": "default", "encoding_format": "float"},
+    f"{OLLAMA}/chat": {
+        "messages": [
+            {"role": "assistant", "thinking": "a", "tool_calls": [{"function": {"name": "f", "arguments": {"a": 1}}}]},
+            {"role": "tool", "tool_name": "f", "content": "d", "images": []},
+        ],
+        "tools": [{"function": FUNCTION}],
+        "options": {"temperature": 1, "top_k": 1, "seed": 1, "stop": ["z"], "num_predict": 9, "presence_penalty": 1},
+        "format": {"type": "object"},
+        "think": False,
+    },
+    f"{OLLAMA}/generate": {"prompt": "a", "system": "b", "context": context.encoded([]), "raw": False, "stream": False},
+    f"{OLLAMA}/embed": {"input": ["a", "b"], "model": "default", "dimensions": 1},
+    f"{OLLAMA}/embeddings": {"prompt": "a"},
+    f"{OLLAMA}/show": {"model": "default"},
+    f"{OLLAMA}/pull": {"name": "default"},
     "/v1/memory/passages": {**WHOSE, "passages": [{"id": "a", "text": "a"}, {"text": "b"}]},
     "/v1/memory/search": {**WHOSE, "prompt": "a", "limit": 1},
     "/v1/memory/forget": WHOSE,
@@ -107,7 +125,10 @@ def check(method, url, **more):
     response = AGENT.send(method=method, url=url, **more)
     assert response.status_code in (200, 202) or 400 <= response.status_code < 500, response.text
     if response.status_code >= 400:
-        assert "detail" in response.json() or "message" in response.json()["error"]
+        if url.startswith(OLLAMA):
+            assert isinstance(response.json()["error"], str)
+        else:
+            assert "detail" in response.json() or "message" in response.json()["error"]
         assert len(response.content) < 4096
         assert not AGENT.service.submitted
     return response
