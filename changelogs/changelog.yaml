@@ -54,6 +54,7 @@ releases:
         - The migration's PostgreSQL subscriptions verify the other server.
         - A node that ``scale`` removes no longer keeps the applications' store passwords and mounted files.
       bugfixes:
+        - A chat fails if an OpenAI-compatible server ignores a required tool call, instead of returning text.
         - Without ``any_errors_fatal`` in ``ansible.cfg``, ``failover_test`` injected its fault although the cluster had failed the health check.
         - Redis keeps the writes of transactions and scripts when it loads its AOF. Before, a restart of all its hosts lost the recent ones.
         - A model request is generated once. A retry joins the running request, and a busy or loading model server no longer uses up its retries.

@@ -224,3 +224,10 @@ def test_the_default_limit_is_dropped_if_it_exceeds_the_context(scripted, compat
     scripted.script((400, "maximum context length is 4096 tokens"), events({"content": "Hi"}))
     assert chat(compatible)[1] == "Hi"
     assert [each.get("max_tokens") for each in scripted.requests] == [4096, None]
+
+
+def test_text_instead_of_a_required_call_is_an_error_unless_it_was_cut_off(scripted, compatible):
+    scripted.script(events({"content": "Sun"}), events({"content": "Sun"}, finish_reason="length"))
+    with pytest.raises(Refused, match="ignored the required tool call"):
+        chat(compatible, tools=TOOLS, tool_choice="required")
+    assert chat(compatible, tools=TOOLS, tool_choice="required")[0]["finish_reason"] == "length"

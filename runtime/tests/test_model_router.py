@@ -109,6 +109,13 @@ def test_a_stopped_fallback_gets_no_request(backend, scripted, vllm):
     assert scripted.requests == []
 
 
+def test_a_request_that_only_the_fallback_rejects_is_no_mistake_of_the_client(backend, scripted, vllm):
+    vllm.script((500, "out of memory"))
+    scripted.script((400, "small does not support thinking"))
+    with pytest.raises(Unavailable, match="its fallback small rejects the request: the model cannot reason"):
+        run(backend)
+
+
 def test_a_failed_fallback_is_reported_like_any_unavailable_server(backend, scripted, vllm):
     for server in (vllm, scripted):
         server.script((500, "out of memory"))

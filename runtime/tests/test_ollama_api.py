@@ -167,3 +167,9 @@ def test_only_the_model_routes_are_below_the_prefix(http):
     assert http.get("/v1/models").is_success and http.get("/v1/models/m:latest").is_success
     for path in ("/v1/tasks", "/v1/memory/search", "/v1/erasures", "/v1/history", "/api/delete", "/metrics"):
         assert http.post(path, json={}).status_code == http.get(path).status_code == 404, path
+
+
+def test_an_unknown_route_fails_in_its_clients_format(http):
+    assert http.get("/api/ps").json()["error"] == "GET /v1/ollama/api/ps: Not Found"
+    body = http.post("/v1/messages/count_tokens", json={}).json()
+    assert (body["type"], body["error"]["type"]) == ("error", "not_found_error")

@@ -23,6 +23,7 @@ from sutazai_runtime.agent.erasure import add_erasure
 from sutazai_runtime.agent.handling import Outcome, Problem, failure_status, submit
 from sutazai_runtime.agent.history import add_history
 from sutazai_runtime.agent.lookup import find
+from sutazai_runtime.agent.model_api.errors import client_fields
 from sutazai_runtime.agent.model_api.routes import BODIES, add_model_api
 from sutazai_runtime.agent.openapi import add_openapi, query_parameters
 from sutazai_runtime.agent.parsing import edge_request_id, parsed, parsed_query, quoted
@@ -144,10 +145,11 @@ def wait_of(request: Request, longest: float) -> float:
     return min(float(wanted[1]), longest) if wanted else longest
 
 
-def problem_response(problem: Problem) -> Response:
+def problem_response(request: Request, problem: Problem) -> Response:
     temporary = problem.status in (HTTPStatus.SERVICE_UNAVAILABLE, HTTPStatus.TOO_MANY_REQUESTS)
     headers = {"Retry-After": RETRY_AFTER_SECONDS} if temporary else None
-    return JSONResponse(problem.body(), int(problem.status), headers, PROBLEM)
+    body = problem.body() | client_fields(problem, request.scope["path"])
+    return JSONResponse(body, int(problem.status), headers, PROBLEM)
 
 
 def outcome_response(outcome: Outcome, pending: HTTPStatus) -> Response:
@@ -189,22 +191,23 @@ def create_http(
     app.add_middleware(NameTrace)
 
     @app.exception_handler(Problem)
-    async def problem(_request: Request, error: Problem) -> Response:
-        return problem_response(error)
+    async def problem(request: Request, error: Problem) -> Response:
+        return problem_response(request, error)
 
     @app.exception_handler(HTTPException)
     async def no_such_path(request: Request, error: HTTPException) -> Response:
         answer = problem_response(
-            Problem(HTTPStatus(error.status_code), f"{request.method} {quoted(request.scope['path'])}: {error.detail}")
+            request,
+            Problem(HTTPStatus(error.status_code), f"{request.method} {quoted(request.scope['path'])}: {error.detail}"),
         )
         answer.headers.update(error.headers or {})
         return answer
 
     @app.exception_handler(Exception)
-    async def bug(_request: Request, _error: Exception) -> Response:
+    async def bug(request: Request, _error: Exception) -> Response:
         # uvicorn logs it with its traceback, which is nobody's business outside.
         return problem_response(
-            Problem(HTTPStatus.INTERNAL_SERVER_ERROR, "internal error. See the agent's log for details")
+            request, Problem(HTTPStatus.INTERNAL_SERVER_ERROR, "internal error. See the agent's log for details")
         )
 
     @app.get("/health")

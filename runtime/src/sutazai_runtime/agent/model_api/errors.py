@@ -1,4 +1,4 @@
-"""Errors in OpenAI's and Anthropic's formats."""
+"""Errors in OpenAI's, Anthropic's and Ollama's formats."""
 
 from __future__ import annotations
 
@@ -40,6 +40,17 @@ def anthropic_error(problem: Problem) -> dict[str, Any]:
     status = _status_of(problem)
     kind = ANTHROPIC_TYPES.get(status, "invalid_request_error" if status < 500 else "api_error")
     return {"type": "error", "error": {**problem.openai_error(), "type": kind}}
+
+
+def ollama_error(problem: Problem) -> dict[str, Any]:
+    return {"error": problem.detail}
+
+
+def client_fields(problem: Problem, path: str) -> dict[str, Any]:
+    """The fields that the path's clients expect in an error from outside its route."""
+    if path.startswith("/v1/ollama/api/"):
+        return ollama_error(problem)
+    return anthropic_error(problem) if path.removeprefix("/v1/ollama").startswith("/v1/messages") else {}
 
 
 def refusal(problem: Problem, body: Callable[[Problem], dict[str, Any]] = openai_error) -> Response:

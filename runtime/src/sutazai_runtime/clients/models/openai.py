@@ -16,7 +16,7 @@ from sutazai_runtime.clients.models.client import (
     parsing,
     stream_error,
 )
-from sutazai_runtime.core.errors import TooLong, Unavailable
+from sutazai_runtime.core.errors import Refused, TooLong, Unavailable
 from sutazai_runtime.core.settings import InferenceSettings, ModelSettings
 from sutazai_runtime.schemas.chat import Output
 from sutazai_runtime.schemas.messages import ANY_OBJECT, Chat, Message
@@ -84,6 +84,8 @@ class OpenAiBackend(ModelClient):
                             tell_part(key, text)
         if not output.finish_reason:
             raise Unavailable(INCOMPLETE)
+        if chat.must_call_tool and not calls and output.finish_reason == "stop" and not options.get("stop"):
+            raise Refused("the model server ignored the required tool call. Give it a chat template with tools")
         output.tool_calls = [{**call, "arguments": call["arguments"] or "{}"} for call in calls.values()]
         return output
 

@@ -9,7 +9,7 @@ from typing import Any, TypeVar
 from sutazai_runtime.clients import model_call
 from sutazai_runtime.clients.models.ollama import HttpBackend
 from sutazai_runtime.clients.models.openai import OpenAiBackend
-from sutazai_runtime.core.errors import NoServer
+from sutazai_runtime.core.errors import InvalidRequest, NoServer, Stopped
 from sutazai_runtime.core.settings import InferenceSettings, ModelSettings
 from sutazai_runtime.schemas.messages import Chat, untagged
 from sutazai_runtime.schemas.task import MemoryStore, TaskRequest
@@ -73,4 +73,10 @@ class ModelRouter:
                 raise
             log.warning("using the model %s instead of %s: %s", model.fallback, name, error)
         call.falling_back(model.fallback)
-        return run(self._client(model.fallback))
+        try:
+            return run(self._client(model.fallback))
+        except Stopped:
+            raise
+        except InvalidRequest as error:
+            # The requested model may accept the request, for example because its context is larger.
+            raise NoServer(f"{name} is down, and its fallback {model.fallback} rejects the request: {error}") from error

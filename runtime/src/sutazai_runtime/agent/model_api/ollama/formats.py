@@ -10,6 +10,7 @@ from datetime import UTC, datetime
 from typing import Any
 
 from sutazai_runtime.agent.handling import Problem
+from sutazai_runtime.agent.model_api.errors import ollama_error
 from sutazai_runtime.agent.model_api.ollama import context as contexts
 from sutazai_runtime.agent.model_api.output import Format, Part, whole_output
 from sutazai_runtime.agent.service import Answer
@@ -18,10 +19,6 @@ from sutazai_runtime.schemas.messages import Chat, Message, ToolCall
 
 # Clients divide by these, so each has the time of the whole request.
 DURATIONS = ("total_duration", "prompt_eval_duration", "eval_duration")
-
-
-def ollama_error(problem: Problem) -> dict[str, Any]:
-    return {"error": problem.detail}
 
 
 def line(data: Mapping[str, Any]) -> str:

@@ -19,7 +19,7 @@ from sutazai_runtime.agent.consumers import Consumers
 from sutazai_runtime.agent.disconnect import while_connected
 from sutazai_runtime.agent.handling import Problem
 from sutazai_runtime.agent.model_api.embeddings import ANY_KIND, EmbeddingBody, embedded, vectors_as_json
-from sutazai_runtime.agent.model_api.errors import refusal
+from sutazai_runtime.agent.model_api.errors import ollama_error, refusal
 from sutazai_runtime.agent.model_api.generation import Generation
 from sutazai_runtime.agent.model_api.models import model_for, models_named
 from sutazai_runtime.agent.model_api.ollama.bodies import (
@@ -29,13 +29,7 @@ from sutazai_runtime.agent.model_api.ollama.bodies import (
     OllamaEmbeddingsBody,
     OllamaGenerateBody,
 )
-from sutazai_runtime.agent.model_api.ollama.formats import (
-    OllamaChatFormat,
-    OllamaFormat,
-    OllamaGenerateFormat,
-    line,
-    ollama_error,
-)
+from sutazai_runtime.agent.model_api.ollama.formats import OllamaChatFormat, OllamaFormat, OllamaGenerateFormat, line
 from sutazai_runtime.agent.model_api.submission import whose
 from sutazai_runtime.agent.parsing import parsed, quoted, validated
 from sutazai_runtime.agent.service import Answer, Service
