@@ -140,9 +140,11 @@ def test_agents_read_their_own_writes_throughout_the_move(empty_memory, kind, tm
         assert platform.collections() == []
 
 
-@pytest.mark.parametrize(("second", "error"), [(404, Gone), (412, Refused)], ids=["deleted", "damaged"])
-def test_a_collection_without_segments_is_requested_again(second, error):
-    statuses = iter((412, second))
+@pytest.mark.parametrize(
+    ("first", "later", "error"), [(412, 404, Gone), (500, 404, Gone), (412, 412, Refused), (500, 500, Unavailable)]
+)
+def test_a_read_that_overlaps_a_deletion_is_repeated(first, later, error):
+    statuses = itertools.chain((first, first), itertools.repeat(later))
     transport = httpx.MockTransport(lambda _request: httpx.Response(next(statuses), text="Missing metadata segment"))
     with httpx.Client(transport=transport) as client, pytest.raises(error):
         Server("memory-0", "http://shard", Mock(current=lambda: client), 0).ask("GET", "/id/count")

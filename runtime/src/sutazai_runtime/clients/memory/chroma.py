@@ -23,8 +23,8 @@ PAUSE_SECONDS = 0.25
 READ_ATTEMPTS = 5
 # What HAProxy says in front of a server that is away.
 AWAY = (502, 503, 504)
-# Chroma reads a collection and then its segments. A deletion between the two gives this status.
-NO_SEGMENTS = 412
+# Chroma reads a collection, its segments, the IDs and the vectors in turn. A deletion in between gives these statuses.
+CONCURRENT_DELETION = (412, 500)
 # The role chroma creates this collection on a shard that has lost its data. A complete restore deletes it.
 AWAITING_RESTORE = "sutazai.awaiting-restore"
 
@@ -50,15 +50,16 @@ class Server:
         self._client, self._patience_seconds = client, patience_seconds
 
     def ask(self, method: str, path: str = "", body: Any = None) -> Any:
-        until, is_repeat = time.monotonic() + self._patience_seconds, False
+        until, attempts = time.monotonic() + self._patience_seconds, 1
         while True:
             try:
                 answer = self._client.current().request(
                     method, self._url + path, json=body, headers=dict(tracing.passed_on())
                 )
                 problem = str(answer.status_code)
-                if answer.status_code == NO_SEGMENTS and not is_repeat:
-                    is_repeat = True  # a deleted collection now gives 404, and a damaged one the same error
+                if answer.status_code in CONCURRENT_DELETION and attempts < READ_ATTEMPTS:
+                    attempts += 1  # a deleted collection then gives 404, and a damaged one the same error
+                    time.sleep(PAUSE_SECONDS)
                     continue
                 if answer.status_code not in AWAY:
                     return self._read(answer)
