@@ -128,6 +128,16 @@ class Consumer(CeleryConsumer):  # type: ignore[misc]  # celery has no types
         super().register_with_event_loop(hub)
         hub.call_repeatedly(self._watchdog.seconds / 10, self._watchdog.reset)
 
+    def on_close(self) -> None:
+        """Clears the event loop after each lost connection. Celery does not if the connection fails during its setup.
+
+        Celery replaces dead pool processes next, and they inherit the old sockets. epoll would then report a closed socket
+        as readable forever, under a descriptor number that the next connection reuses.
+        """
+        if self.hub:
+            ignore_errors(self, self.hub.reset)  # type: ignore[no-untyped-call]  # kombu has no types
+        super().on_close()
+
     def ensure_connected(self, conn: Any) -> Any:
         """Waits for as long as the broker is down."""
         with self._watchdog.paused():
