@@ -17,6 +17,7 @@ from kombu.entity import Exchange, Queue
 from opentelemetry.trace import SpanKind
 
 from sutazai_runtime.clients.broker import transport
+from sutazai_runtime.clients.broker.failover import HEARTBEAT_SECONDS
 from sutazai_runtime.clients.broker.mailbox import Control
 from sutazai_runtime.clients.task_keys import SUBMITTED_HEADER
 from sutazai_runtime.core import tracing
@@ -96,9 +97,8 @@ def configuration(settings: TaskSettings) -> dict[str, Any]:
         "broker_connection_timeout": CONNECT_SECONDS,
         "broker_connection_retry_on_startup": True,
         "broker_connection_max_retries": None,
-        # In turn, so that one round reaches each node. "shuffle" draws anew every time: it may draw a dead one until the time is up.
-        "broker_failover_strategy": "round-robin",
-        "broker_heartbeat": 10,
+        "broker_heartbeat": HEARTBEAT_SECONDS,
+        "broker_heartbeat_checkrate": HEARTBEAT_SECONDS,  # one check per second
         "task_publish_retry": True,
         "task_publish_retry_policy": {"max_retries": 3, "interval_start": 0.1, "interval_step": 0.5, "interval_max": 1},
         # Working. What a worker has when it dies is delivered again; what failed for good goes to the dead letters, also (by
@@ -124,17 +124,17 @@ def configuration(settings: TaskSettings) -> dict[str, Any]:
 
 def create_app(settings: TaskSettings, broker: BrokerSettings) -> Celery:
     read_secret(broker.password_file, "SUTAZAI_RABBITMQ_PASSWORD_FILE")  # said now rather than by the first connection
-    transport.use()
+    urls = broker_urls(broker)
+    transport.use(urls)
     app = Celery("sutazai", set_as_current=False, include=settings.include, control=Control)
     app.conf.update(configuration(settings))
-    urls = broker_urls(broker)
     # Each process starts at another node: not all connections lie with the first.
     app.conf.broker_url = random.sample(urls, len(urls))
     app.conf.broker_transport_options = {
         **app.conf.broker_transport_options,
         transport.OPTION: str(broker.password_file),
         # For pooled connections. By default, kombu gives all nodes together one timeout, so it never gets past a host that is down.
-        "connect_retries_timeout": CONNECT_SECONDS * len(urls),
+        "connect_retries_timeout": CONNECT_SECONDS * max(len(urls), 2),
     }
     if broker.tls:
         app.conf.broker_use_ssl = {

@@ -19,11 +19,9 @@ from celery import Celery
 from kombu.exceptions import OperationalError
 
 from sutazai_runtime.clients.broker.app import connected
+from sutazai_runtime.clients.broker.failover import HEARTBEAT_SECONDS
 from sutazai_runtime.core.settings import CannotStart
 
-HEARTBEAT_SECONDS = 10
-# How long a broker may take to read or to say the rest of something. Then it hangs, and the next node is tried.
-STALL_SECONDS = 5.0
 TICK_SECONDS = 1.0
 PAUSE_SECONDS = 0.5
 
@@ -91,26 +89,25 @@ class BrokerConnection:
 
     def _once(self) -> None:
         try:
-            connection = self._connect()
+            connection = connected(self._app, heartbeat=HEARTBEAT_SECONDS, transport_options={"confirm_publish": False})
         except (AMQPError, OperationalError, OSError, CannotStart) as error:
             self.unreachable(error)
             raise
+        amqp = connection.connection
         try:
             self.opened(connection)
-            self._serve(connection.connection)
+            self._serve(amqp)
             connection.close()
         except AccessRefused as error:
             self.refused(error)
             raise
+        except TimeoutError as error:
+            if amqp.connected:
+                amqp.abandon(str(error))
+            raise
         finally:
             self.closed()
             connection.collect()
-
-    def _connect(self) -> Any:
-        unconfirmed = {"confirm_publish": False}
-        connection = connected(self._app, heartbeat=HEARTBEAT_SECONDS, transport_options=unconfirmed)
-        connection.connection.sock.settimeout(STALL_SECONDS)
-        return connection
 
     def _serve(self, connection: Any) -> None:
         sock, ticked = connection.sock, time.monotonic()

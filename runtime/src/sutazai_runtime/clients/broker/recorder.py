@@ -14,10 +14,11 @@ from amqp.exceptions import AMQPError, ChannelError, MessageNacked
 from celery import Celery
 from kombu.exceptions import OperationalError
 
+from sutazai_runtime.clients.broker.failover import SILENCE_SECONDS, Silence
 from sutazai_runtime.core.errors import Unavailable
 from sutazai_runtime.core.routing import EXCHANGE
 
-# A queue that elects its leader confirms some seconds later. Nothing at all for so long is a connection that hangs.
+# The confirm timeout after a reconnection that did not help. Each reconnection counts as a delivery of the worker's tasks.
 PATIENCE_SECONDS = 60.0
 CONFIRM_SECONDS = 8.0
 # What can't be kept is told of so seldom.
@@ -34,7 +35,6 @@ def message_with(rows: str) -> Message:
 class Sent:
     unconfirmed: set[int]
     then: Callable[[], None]
-    at: float
 
 
 class Recorder:
@@ -48,6 +48,7 @@ class Recorder:
         self._channel: Any = None
         self._number = 0
         self._sent: deque[Sent] = deque()
+        self._silence, self._timed_out = Silence(), False
         self._lost, self._complained_at = 0, 0.0
 
     def opened(self, connection: Any) -> None:
@@ -75,15 +76,20 @@ class Recorder:
             self._number += 1
             numbers.add(self._number)
             self._channel.basic_publish(message_with(rows), EXCHANGE, self.queue, mandatory=True)
-        self._sent.append(Sent(numbers, then, time.monotonic()))
+        if not self._sent:
+            self._silence.reset()
+        self._sent.append(Sent(numbers, then))
         self._tell()
 
     def check(self) -> None:
-        """Raises TimeoutError when the broker has been silent for too long."""
-        if self._sent and time.monotonic() - self._sent[0].at > PATIENCE_SECONDS:
-            raise TimeoutError(f"RabbitMQ has confirmed no history message for {PATIENCE_SECONDS:g} s")
+        """Raises TimeoutError when RabbitMQ has stopped confirming messages."""
+        limit = PATIENCE_SECONDS if self._timed_out else SILENCE_SECONDS
+        if self._sent and self._silence.tick() > limit:
+            self._timed_out = True
+            raise TimeoutError(f"RabbitMQ has confirmed no history message for {limit:g} s")
 
     def _confirmed(self, number: int, multiple: bool) -> None:
+        self._timed_out = False
         for sent in self._sent:
             if multiple:
                 sent.unconfirmed = {each for each in sent.unconfirmed if each > number}
@@ -111,6 +117,7 @@ class Recorder:
 
     def _tell(self) -> None:
         while self._sent and not self._sent[0].unconfirmed:
+            self._silence.reset()
             self._sent.popleft().then()
 
 

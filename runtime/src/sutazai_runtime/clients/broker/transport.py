@@ -8,25 +8,39 @@ repeated: Celery gives it up when it can't publish it.
 from __future__ import annotations
 
 import contextlib
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlsplit
 
 from amqp.exceptions import AccessRefused
 from kombu import transport
+from kombu.connection import PooledConnection
 from kombu.transport import pyamqp
 
+from sutazai_runtime.clients.broker import failover
 from sutazai_runtime.core.settings import read_secrets
 
 OPTION = "password_file"
 
 
 class Transport(pyamqp.Transport):
-    """As kombu's, which it is for connections without the option."""
+    """Connects to the preferred node, with the passwords in the file that OPTION names."""
 
+    Connection = failover.Connection
     client: Any
+
+    def verify_connection(self, connection: Any) -> bool:
+        """Pooled connections have no heartbeats, so they rely on the failures that other connections detect."""
+        if isinstance(self.client, PooledConnection) and connection.node_has_failed:
+            connection.collect()
+        return bool(connection.connected)
 
     def establish_connection(self) -> Any:
         file = self.client.transport_options.get(OPTION)
+        if file and self.client.alt:
+            host, _, port = failover.preferred(map(node_of, self.client.alt)).rpartition(":")
+            self.client.hostname, self.client.port = host, int(port)
         passwords = read_secrets(Path(file), "SUTAZAI_RABBITMQ_PASSWORD_FILE") if file else [self.client.password]
         for password in passwords[:-1]:
             with contextlib.suppress(AccessRefused):
@@ -42,7 +56,15 @@ class Transport(pyamqp.Transport):
             self.client.password = known_by
 
 
-def use() -> None:
-    """In place of kombu's under its name, by which Celery and Flower know a broker that is RabbitMQ."""
+def node_of(url: str) -> str:
+    """The URL's `host:port`, as kombu passes it to a connection."""
+    host, _, port = urlsplit(url).netloc.rpartition("@")[2].rpartition(":")
+    return f"{'127.0.0.1' if host == 'localhost' else host}:{port}"
+
+
+def use(urls: Iterable[str]) -> None:
+    """Replaces kombu's transport under the name `amqp`, by which Celery and Flower recognize RabbitMQ."""
+    for url in urls:
+        failover.last_failure(node_of(url))  # before Celery forks its pool
     transport.TRANSPORT_ALIASES["amqp"] = f"{__name__}:{Transport.__name__}"
     transport._transport_cache.pop("amqp", None)  # kombu's own, if this process has connected before
