@@ -21,6 +21,8 @@ failover_redis_password: "{{ redis_application_password }}"
 failover_rabbitmq_password: "{{ rabbitmq_application_password }}"
 failover_power_off_command: [docker, kill, "{{ lab_name }}-{{ inventory_hostname_short }}"]
 failover_power_on_command: [docker, start, "{{ lab_name }}-{{ inventory_hostname_short }}"]
+failover_freeze_command: [docker, pause, "{{ lab_name }}-{{ inventory_hostname_short }}"]
+failover_thaw_command: [docker, unpause, "{{ lab_name }}-{{ inventory_hostname_short }}"]
 
 # Containers cannot load the kernel's IPsec modules.
 application_network_encrypted: false

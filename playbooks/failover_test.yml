@@ -3,6 +3,8 @@
 #   -e failover_component=postgresql -e failover_fault=stop_host
 # To run several tests in sequence:
 #   -e '{"failover_tests": [{"component": "redis", "fault": "kill_process", "max_gap_seconds": 7}, ...]}'
+# To test the whole platform with a seeded schedule:
+#   -e '{"failover_tests": [{"component": "platform", "seed": 1, "count": 30, "hold_seconds": 150}]}'
 # The first play checks that faults are allowed before it connects to any host.
 - name: Check that failover tests are allowed
   hosts: clients:consul_servers:rabbitmq:redis:postgresql
@@ -38,13 +40,16 @@
     - name: Run each failover test
       ansible.builtin.include_role:
         name: sutazai.platform.failover
-        tasks_from: run
+        tasks_from: "{{ 'platform' if __component == 'platform' else 'run' }}"
       loop: "{{ __failover_tests }}"
       loop_control:
         loop_var: failover_test
-        label: "{{ failover_test.component }}, {{ failover_test.fault }}"
+        label: "{{ failover_test.component }}, {{ failover_test.fault | default('schedule') }}"
       # The client, and of the members only those whom a test is about; where there are none, all come to where that is refused.
-      when: __failover_tested | length == 0 or inventory_hostname in __failover_tested or 'clients' in group_names
+      # One host runs a platform test, and delegates its tasks.
+      when: >-
+        inventory_hostname == ansible_play_hosts[0] if __component == 'platform'
+        else __failover_tested | length == 0 or inventory_hostname in __failover_tested or 'clients' in group_names
       vars:
         __component: "{{ failover_test.component | default('') }}"
         __failover_tested: "{{ groups[{'consul': 'consul_servers'}[__component] | default(__component)] | default([]) }}"

@@ -16,6 +16,7 @@ description:
   - >-
     Writes the result as JSON and as a self-contained HTML page with a chart of every write. Run the module on the
     controller.
+  - The records of a platform test include its faults and limits. The module evaluates each fault, even if the run was interrupted.
   - A failed test is reported in RV(passed) and does not fail the task.
 options:
   records:
@@ -138,6 +139,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.failover.records 
     parse,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.failover.report import page
+from ansible_collections.sutazai.platform.plugins.module_utils.failover.timeline import judge_platform
 
 TOLD = (
     "component",
@@ -181,10 +183,10 @@ def main() -> None:
     except (OSError, Unreadable) as error:
         module.fail_json(msg=f"{wanted['records']}: {error}")
     events = Events(wanted["injected_at"], wanted["undone_at"], wanted["healthy_at"])
-    result = judge(records, events, wanted["max_gap_seconds"])
+    result = judge_platform(records) if "plan" in records.notes else judge(records, events, wanted["max_gap_seconds"])
     meta = {name: wanted[name] for name in TOLD}
     base = os.path.join(wanted["directory"], wanted["name"])
-    summary = headline(meta, result)
+    summary = result.get("summary") or headline(meta, result)
     if not module.check_mode:
         os.makedirs(wanted["directory"], exist_ok=True)
         with open(f"{base}.json", "w", encoding="utf-8") as file:

@@ -30,7 +30,12 @@ options:
       - >-
         V(use_up_memory) limits O(unit) to its current memory usage, then allocates memory in its cgroup until the OOM
         killer kills a process. systemd restarts the unit, and the limit stays until the fault is reverted.
-      - V(isolate_host) isolates the host from all O(peers).
+      - V(stop_unit) stops O(unit), the sockets and timers that would start it, and the units that depend on it. All of them start again at the end.
+      - V(pause_containers) sends SIGSTOP to the processes of each Docker container that has O(unit) in its name, and SIGCONT at the end.
+      - V(isolate_host) and V(cut_link) drop the traffic between the host and all O(peers), including that of containers.
+      - V(one_way_loss) drops O(percent) of the packets that arrive from O(peers).
+      - V(delay) delays all packets that leave through the interface to the first of O(peers). The interface must have its default qdisc.
+      - V(freeze_host) works like V(stop_host), with commands that suspend and resume the host. V(none) only waits.
       - >-
         V(cut_from_majority) creates a network partition that separates the host from a majority of the cluster.
         O(peers) must list all other members.
@@ -41,7 +46,22 @@ options:
         accepts only a tmpfs or a loop device in a container, whose other disks belong to another machine.
     type: str
     required: true
-    choices: [kill_process, pause_process, use_up_memory, isolate_host, cut_from_majority, stop_host, stop_hosts, fill_disk]
+    choices: [kill_process, pause_process, use_up_memory, isolate_host, cut_from_majority, stop_host, stop_hosts, fill_disk, stop_unit, pause_containers,
+              cut_link, one_way_loss, delay, freeze_host, none]
+  also:
+    description: A second fault that is active together with a network fault.
+    type: dict
+    suboptions:
+      fault: {description: As O(fault)., type: str, required: true, choices: [stop_unit, pause_process]}
+      unit: {description: As O(unit)., type: str, required: true}
+  percent:
+    description: Share of the packets that V(one_way_loss) drops.
+    type: int
+    default: 100
+  delay_seconds:
+    description: Time that V(delay) adds to each packet, in seconds.
+    type: float
+    default: 0.2
   directory:
     description: Directory in which V(fill_disk) creates its file.
     type: str
@@ -98,7 +118,7 @@ attributes:
   check_mode: {support: full, description: Reports the planned actions.}
   diff_mode: {support: none, description: The fault leaves no permanent change.}
 notes:
-  - Requires systemd on the host. Network faults also require nftables.
+  - Requires systemd on the host. Network faults also require nftables, and V(delay) requires the kernel module C(sch_netem).
 seealso:
   - module: sutazai.platform.failover_check
 """
@@ -122,6 +142,10 @@ what:
   description: Human-readable description of the injected fault.
   returned: always
   type: str
+restarted:
+  description: Whether a stopped or paused unit started again during the fault, for example through a watchdog.
+  returned: when not in check mode
+  type: bool
 injected_at:
   description: Time when the fault was injected, as a Unix timestamp from the host that ran the module.
   returned: when not in check mode
@@ -134,6 +158,7 @@ undone_at:
   type: float
 """
 
+import json
 import os
 import shutil
 import signal
@@ -150,14 +175,19 @@ from ansible_collections.sutazai.platform.plugins.module_utils.failover.faults i
     NETWORK_FAULTS,
     POWER_FAULTS,
     PROCESS_FAULTS,
+    UNIT_FAULTS,
     Impossible,
     Memory,
     Plan,
     guard_on_host,
     plan,
+    plan_delay,
     plan_fill,
+    plan_pause,
     plan_power,
+    plan_stop,
     start_guard_here,
+    together,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.failover.memory import Unknown, group_of, use_up
 
@@ -176,6 +206,60 @@ def interrupted(number: int, _frame: Any) -> None:
 class Host:
     def __init__(self, module: AnsibleModule) -> None:
         self.module = module
+        self.invocations: dict[str, str] = {}  # of the stopped or paused unit, before the fault
+        self.restarted = False
+
+    def plan(self, fault: str, unit: str) -> Plan:
+        wanted = self.module.params
+        if fault in UNIT_FAULTS and unit:
+            self.invocations[unit] = self.shown(unit, "InvocationID")
+        if fault == "stop_unit" and unit:
+            return plan_stop(self.stopped_with(unit))
+        if fault == "pause_containers":
+            return plan_pause(unit, self.container_processes(unit))
+        if fault == "delay":
+            return plan_delay(self.device_to_delay(wanted["peers"]), wanted["delay_seconds"])
+        if fault == "stop_hosts":
+            return plan_power(wanted["hosts"])
+        if fault == "fill_disk":
+            planned = plan_fill(wanted["directory"])
+            self.check_disk(wanted["directory"])
+            return planned
+        return plan(fault, unit, wanted["peers"], wanted["power_off"], wanted["power_on"], percent=wanted["percent"])
+
+    def stopped_with(self, unit: str) -> list[str]:
+        """The unit, its active triggers, and the active units that systemd stops with it."""
+        units = [self.shown(unit, "Id") or unit]
+        for each in units:
+            for other in self.shown(
+                each, "TriggeredBy,RequiredBy,RequisiteOf,BoundBy,ConsistsOf,PropagatesStopTo"
+            ).split():
+                if other not in units and self.state_of(other) == "active":
+                    units.append(other)
+        return units
+
+    def container_processes(self, name: str) -> list[str]:
+        if not name:
+            raise Impossible("pause_containers requires unit, a part of the containers' names, such as ai-agent.")
+        containers = self.run(
+            ["docker", "ps", "--quiet", f"--filter=name={name}"], failure="Cannot list the containers"
+        )
+        return [pid for one in containers.split() for pid in self.run(["docker", "top", one, "-o", "pid"]).split()[1:]]
+
+    def device_to_delay(self, peers: list[str]) -> str:
+        if not peers:
+            raise Impossible("delay requires peers, whose first address selects the network interface.")
+        device = json.loads(self.run(["ip", "-json", "route", "get", peers[0]], failure="No route was found"))[0]["dev"]
+        qdiscs = json.loads(self.run(["tc", "-json", "qdisc", "show", "dev", device], failure="Cannot list the qdiscs"))
+        if own := [one["kind"] for one in qdiscs if one["handle"] not in ("0:", "ffff:")]:  # default and ingress
+            raise Impossible(
+                f"Cannot inject delay: it would replace the qdisc {own[0]} of {device}. Choose another host."
+            )
+        self.run(
+            ["unshare", "--net", "tc", "qdisc", "add", "dev", "lo", "root", "netem"],
+            failure="Cannot inject delay without the kernel module sch_netem. Install the module, or choose another fault",
+        )
+        return device
 
     def run(self, command: Any, stdin: str = "", failure: str = "") -> str:
         code, out, error = self.module.run_command(list(command), data=stdin or None)
@@ -272,7 +356,7 @@ class Host:
                     failure=f"{unit} did not restart within {RESTART_SECONDS} s and could not be started",
                 )
                 self.module.warn(
-                    f"{unit} did not restart automatically within {RESTART_SECONDS} s after it was killed, so "
+                    f"{unit} did not restart automatically within {RESTART_SECONDS} s after the fault, so "
                     "this module started it."
                 )
                 return
@@ -289,6 +373,9 @@ class Host:
                 watchdog.disarm(device)
             if planned.held:
                 time.sleep(hold_seconds)
+            self.restarted = any(
+                self.shown(one, "InvocationID") not in ("", old) for one, old in self.invocations.items()
+            )
         finally:
             if planned.held:
                 self.run(planned.undo, failure="The fault could not be reverted (the rollback timer will retry)")
@@ -304,6 +391,15 @@ def main() -> None:
         argument_spec={
             "fault": {"type": "str", "required": True, "choices": list(FAULTS)},
             "unit": {"type": "str", "default": ""},
+            "also": {
+                "type": "dict",
+                "options": {
+                    "fault": {"type": "str", "required": True, "choices": list(UNIT_FAULTS)},
+                    "unit": {"type": "str", "required": True},
+                },
+            },
+            "percent": {"type": "int", "default": 100},
+            "delay_seconds": {"type": "float", "default": 0.2},
             "peers": arguments,
             "power_off": arguments,
             "power_on": arguments,
@@ -315,15 +411,18 @@ def main() -> None:
         supports_check_mode=True,
     )
     wanted = module.params
+    if wanted["fault"] == "none":
+        started = time.time()
+        time.sleep(0 if module.check_mode else wanted["hold_seconds"])
+        module.exit_json(changed=False, what="no fault", injected_at=started, undone_at=time.time(), restarted=False)
     host = Host(module)
     try:
-        if wanted["fault"] == "stop_hosts":
-            planned = plan_power(wanted["hosts"])
-        elif wanted["fault"] == "fill_disk":
-            planned = plan_fill(wanted["directory"])
-            host.check_disk(wanted["directory"])
-        else:
-            planned = plan(wanted["fault"], wanted["unit"], wanted["peers"], wanted["power_off"], wanted["power_on"])
+        planned = host.plan(wanted["fault"], wanted["unit"])
+        if also := wanted["also"]:
+            if wanted["fault"] not in (*NETWORK_FAULTS, "delay"):
+                raise Impossible(f"also requires a network fault, but fault is {wanted['fault']}. Remove also.")
+            host.check(also["fault"], also["unit"])
+            planned = together(planned, host.plan(also["fault"], also["unit"]))
     except Impossible as error:
         module.fail_json(msg=str(error))
     host.check(wanted["fault"], wanted["unit"])
@@ -342,7 +441,9 @@ def main() -> None:
             injected, undone = host.inject(planned, wanted["unit"], wanted["hold_seconds"], memory)
     except Interrupted as reason:
         module.fail_json(msg=f"Interrupted by {reason}: the fault was reverted early.", what=planned.what)
-    module.exit_json(changed=True, what=planned.what, injected_at=injected, undone_at=undone)
+    for unit in host.invocations:
+        host.wait_for(unit)
+    module.exit_json(changed=True, what=planned.what, injected_at=injected, undone_at=undone, restarted=host.restarted)
 
 
 if __name__ == "__main__":

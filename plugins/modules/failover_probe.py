@@ -30,9 +30,34 @@ options:
         records back.
       - V(writing) waits until the first writes of a running probe are acknowledged.
       - V(stopped) signals the probe to stop and returns immediately.
+      - V(steady) records O(fault), and waits until all requests of a platform probe have had a result for O(steady_seconds).
+      - V(finished) stops a platform probe, and waits until the probe has read its records back and removed them.
     type: str
-    choices: [started, writing, stopped]
+    choices: [started, writing, stopped, steady, finished]
     default: started
+  platform:
+    description: Settings for O(component=platform). O(token) is then the API key, and O(host) lists PostgreSQL's hosts with commas.
+    type: dict
+    suboptions:
+      address: {description: Host and optional port of the API., type: str, required: true}
+      ca_file: {description: CA bundle for the API. The default is the system's bundle., type: str, default: ""}
+      tenant: {description: The tenant that the probe uses and erases. V(0) selects a random tenant., type: int, default: 0}
+      rates: {description: Requests per second for each series., type: dict, required: true}
+      limits: {description: The limits for each fault. See the role's C(failover_limits)., type: dict, required: true}
+      application: {description: An application's routes. See the role's C(failover_application)., type: dict, default: {}}
+      prometheus: {description: Host and port of each Prometheus server., type: list, elements: str, default: []}
+      prometheus_password: {description: Password of the Prometheus user C(operator)., type: str, default: ""}
+  fault:
+    description: With O(state=steady), the result of M(sutazai.platform.failover_fault), plus a C(label) and the C(names) of the affected hosts.
+    type: dict
+  steady_seconds:
+    description: With O(state=steady), how long all requests must succeed, in seconds.
+    type: float
+    default: 10
+  completed:
+    description: With O(state=finished), whether the platform has recovered from every fault of the schedule.
+    type: bool
+    default: false
   directory:
     description: Directory for the records and the probe's status files. Created with mode 0700.
     type: path
@@ -46,7 +71,7 @@ options:
   component:
     description: The component to write to. Required with O(state=started).
     type: str
-    choices: [postgresql, redis, rabbitmq, consul]
+    choices: [postgresql, redis, rabbitmq, consul, platform]
   host:
     description: >-
       Host name or address that clients connect to. For Consul, the URL of the agent, such as C(http://127.0.0.1:8500).
@@ -83,7 +108,7 @@ options:
     type: float
     default: 3
   max_seconds:
-    description: Time after which the probe stops writing by itself, in seconds.
+    description: Time after which the probe stops writing by itself, in seconds. A platform probe counts from the last O(fault).
     type: float
     default: 900
   crowd:
@@ -150,6 +175,15 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+lines:
+  description: The figures of O(fault), as text.
+  returned: when O(state) is V(steady)
+  type: list
+  elements: str
+problem:
+  description: Why the platform is not steady, or why the probe did not finish. Empty on success.
+  returned: when O(state) is V(steady) or V(finished)
+  type: str
 records:
   description: Path of the records file.
   returned: always
@@ -160,6 +194,7 @@ target:
   type: str
 """
 
+import fcntl
 import json
 import logging
 import os
@@ -171,14 +206,18 @@ from typing import Any, TypeVar
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 from ansible_collections.sutazai.platform.plugins.module_utils.failover import rabbitmq as failover_rabbitmq
 from ansible_collections.sutazai.platform.plugins.module_utils.failover import targets as failover_targets
+from ansible_collections.sutazai.platform.plugins.module_utils.failover import timeline
 from ansible_collections.sutazai.platform.plugins.module_utils.failover.crowd import Crowd
+from ansible_collections.sutazai.platform.plugins.module_utils.failover.platform import Platform
 from ansible_collections.sutazai.platform.plugins.module_utils.failover.probe import Driver, Log, sentence
+from ansible_collections.sutazai.platform.plugins.module_utils.failover.records import Records, parse
 
 LIBRARIES = {
     "postgresql": ("psycopg", failover_targets.PSYCOPG_ERROR),
     "redis": ("redis", failover_targets.REDIS_ERROR),
     "rabbitmq": ("pika", failover_rabbitmq.PIKA_ERROR),
     "consul": ("", None),
+    "platform": ("psycopg", failover_targets.PSYCOPG_ERROR),
 }
 TARGETS: dict[str, Any] = {
     "postgresql": failover_targets.Postgresql,
@@ -186,6 +225,7 @@ TARGETS: dict[str, Any] = {
     "redis_sentinel": failover_targets.RedisSentinel,
     "rabbitmq": failover_rabbitmq.Rabbitmq,
     "consul": failover_targets.Consul,
+    "platform": Platform,
 }
 FIRST_WRITES = 3  # bytes in the records say little; so many lines make sure that something was acknowledged
 Answer = TypeVar("Answer")
@@ -203,6 +243,26 @@ class Place:
     def make(self) -> None:
         os.makedirs(os.path.dirname(self.directory), mode=0o755, exist_ok=True)
         os.mkdir(self.directory, 0o700)
+        fcntl.flock(os.open(self.directory, os.O_RDONLY), fcntl.LOCK_EX)  # held until the probe exits
+
+    def is_running(self) -> bool:
+        descriptor = os.open(self.directory, os.O_RDONLY)
+        try:
+            fcntl.flock(descriptor, fcntl.LOCK_SH | fcntl.LOCK_NB)
+        except BlockingIOError:
+            return True
+        finally:
+            os.close(descriptor)
+        return False
+
+    def note(self, kind: str, **entry: Any) -> None:
+        with open(self.records, "a", encoding="utf-8") as file:
+            Log(file).put(kind, **entry)
+        os.utime(self.directory)  # restarts a platform probe's max_seconds
+
+    def read(self) -> Records:
+        with open(self.records, encoding="utf-8") as file:
+            return parse(file)
 
     def say(self, **status: Any) -> None:
         partial = self.status + ".partial"
@@ -264,19 +324,20 @@ def where(target: Any) -> str:
 
 def probe(wanted: dict[str, Any], place: Place) -> dict[str, Any]:
     component = "redis_sentinel" if wanted["redis_master_name"] else wanted["component"]
-    target = TARGETS[component](settings_of(wanted))
+    options = (wanted["platform"], wanted["wait_seconds"]) if component == "platform" else ()
+    target = TARGETS[component](settings_of(wanted), *options)
     rate, deadline = wanted["rate_per_second"], wanted["deadline_seconds"]
 
     def stop() -> bool:
         return os.path.exists(place.stop)
 
     place.say(state="preparing", target=where(target))
-    again(target.prepare, wanted["wait_seconds"])
+    again(target.prepare, 0 if options else wanted["wait_seconds"])
     try:
         # Line by line: what is written down survives this process.
         with (
             Crowd(getattr(target, "hold", None), wanted["crowd"]) as crowd,
-            open(place.records, "w", encoding="utf-8") as file,
+            open(place.records, "a", encoding="utf-8") as file,
         ):
             crowd.gather(wanted["wait_seconds"])
             log = Log(file)
@@ -303,21 +364,23 @@ def probe(wanted: dict[str, Any], place: Place) -> dict[str, Any]:
 def started(module: AnsibleModule, place: Place) -> dict[str, Any]:
     wanted = module.params
     library, error = LIBRARIES[wanted["component"]]
-    if error:
-        module.fail_json(msg=missing_required_lib(library), exception=error)
     if os.path.exists(place.directory):
         module.fail_json(
             msg=f"{place.directory} already exists, so the run name {wanted['run']} was used before. Set run to "
             "another name."
         )
     place.make()
+    if error and (not wanted["platform"] or wanted["platform"]["rates"].get("rows")):
+        place.say(state="failed", message=missing_required_lib(library))
+        module.fail_json(msg=missing_required_lib(library), exception=error)
     # The libraries log each lost connection; what matters of it is in the records.
     logging.disable(logging.CRITICAL)
     try:
         return probe(wanted, place)
     except Exception as failure:  # pylint: disable=broad-except
         # Whoever waits for the writing reads it from the directory: this module runs asynchronously.
-        message = f"The probe of {wanted['component']} at {wanted['host']} failed: {sentence(failure, 500)}"
+        address = wanted["platform"]["address"] if wanted["platform"] else wanted["host"]
+        message = f"The probe of {wanted['component']} at {address} failed: {sentence(failure, 500)}"
         place.say(state="failed", message=message)
         module.fail_json(msg=message, records=place.records, exception=traceback.format_exc())
 
@@ -340,11 +403,72 @@ def writing(module: AnsibleModule, place: Place) -> dict[str, Any]:
         time.sleep(0.2)
 
 
+def steady(wanted: dict[str, Any], place: Place) -> dict[str, Any]:
+    fault, deadline, problem = wanted["fault"], time.monotonic() + wanted["wait_seconds"], ""
+    if fault:
+        place.note("fault", **fault)
+    records = place.read()
+    start = time.time() - records.wall if fault else 0
+    while not timeline.is_steady(records, start, wanted["steady_seconds"]):
+        if time.monotonic() > deadline or not place.is_running():
+            reason = (
+                f"Requests still fail after {wanted['wait_seconds']} s"
+                if place.is_running()
+                else "The probe has exited"
+            )
+            problem = (
+                f"{reason}, so the test injects no further fault. Last errors: {timeline.recent_errors(records, start)}"
+            )
+            break
+        time.sleep(1)
+        records = place.read()
+    lines = timeline.describe(timeline.measure(records, fault, time.time() - records.wall)) if fault else []
+    return {"lines": lines, "problem": problem}
+
+
+def finished(module: AnsibleModule, place: Place) -> dict[str, Any]:
+    if not os.path.exists(place.records):
+        module.fail_json(msg=f"{place.records} does not exist. Check the name of the run.")
+    if module.params["completed"]:
+        place.note("completed")
+    open(place.stop, "w", encoding="utf-8").close()
+    deadline = time.monotonic() + module.params["wait_seconds"]
+    while place.is_running() and time.monotonic() < deadline:
+        time.sleep(0.2)
+    status = place.said()
+    if status["state"] == "done":
+        return {"problem": ""}
+    return {
+        "problem": f"{status.get('message', 'The probe did not finish.')} Erase tenant "
+        f"{place.read().notes['plan'][0]['tenant']}, and drop the table failover_probe_{module.params['run']}."
+    }
+
+
 def main() -> None:
     text = {"type": "str", "default": ""}
     module = AnsibleModule(
         argument_spec={
-            "state": {"type": "str", "choices": ["started", "writing", "stopped"], "default": "started"},
+            "state": {
+                "type": "str",
+                "choices": ["started", "writing", "stopped", "steady", "finished"],
+                "default": "started",
+            },
+            "platform": {
+                "type": "dict",
+                "options": {
+                    "address": {"type": "str", "required": True},
+                    "ca_file": text,
+                    "tenant": {"type": "int", "default": 0},
+                    "rates": {"type": "dict", "required": True},
+                    "limits": {"type": "dict", "required": True},
+                    "application": {"type": "dict", "default": {}},
+                    "prometheus": {"type": "list", "elements": "str", "default": []},
+                    "prometheus_password": {**text, "no_log": True},
+                },
+            },
+            "fault": {"type": "dict"},
+            "steady_seconds": {"type": "float", "default": 10},
+            "completed": {"type": "bool", "default": False},
             "directory": {"type": "path", "required": True},
             "run": {"type": "str", "required": True},
             "component": {"type": "str", "choices": list(LIBRARIES)},
@@ -364,7 +488,7 @@ def main() -> None:
             "redis_replicas": {"type": "int", "default": 1},
             "wait_seconds": {"type": "int", "default": 60},
         },
-        required_if=[("state", "started", ("component", "host"))],
+        required_if=[("state", "started", ("component", "host")), ("component", "platform", ("platform",))],
         supports_check_mode=True,
     )
     wanted = module.params
@@ -381,13 +505,17 @@ def main() -> None:
         result = started(module, place)
     elif wanted["state"] == "writing":
         result = writing(module, place)
+    elif wanted["state"] == "steady":
+        result = steady(wanted, place)
+    elif wanted["state"] == "finished":
+        result = finished(module, place)
     else:
         running = os.path.isdir(place.directory)
         if running:
             with open(place.stop, "w", encoding="utf-8"):
                 pass  # that it is there says it all
         module.exit_json(changed=running, records=place.records)
-    module.exit_json(changed=wanted["state"] == "started", records=place.records, **result)
+    module.exit_json(changed=wanted["state"] in ("started", "finished"), records=place.records, **result)
 
 
 if __name__ == "__main__":

@@ -10,6 +10,7 @@ import time
 from pathlib import Path
 
 import pytest
+from ansible_collections.sutazai.platform.plugins.module_utils.failover.faults import RESUME
 
 from tests.integration.module_process import ModuleProcess
 from tests.integration.waiting import eventually
@@ -21,6 +22,15 @@ case "$*" in
   "show --property=ActiveState --value sutazai-failover-undo.timer") cat {home}/timer 2>/dev/null || echo inactive ;;
   "show --property=Memory"*|"show --property=ControlGroup "*) sed -n "s/^${{2#--property=}} //p" {home}/shown ;;
   "show --property=MainPID "*) cat {home}/pid 2>/dev/null || echo 0 ;;
+  "show --property=Id "*) echo "$4" ;;
+  "show --property=TriggeredBy,"*) cat "{home}/related-$4" 2>/dev/null ;;
+  "show --property=InvocationID "*) cat {home}/invocation 2>/dev/null ;;
+  "show --property=ActiveState --value idle.service") echo inactive ;;
+  "kill --signal=SIGSTOP watched") echo new > {home}/invocation ;;
+  "-json route "*) echo '[{{"dev": "eth9"}}]' ;;
+  *"qdisc show "*) cat {home}/qdiscs ;;
+  "ps "*) echo container ;;
+  "top "*) echo PID; cat {home}/pid ;;
   "show "*) cat {home}/state ;;
   "-f -") cat > {home}/rules ;;
 esac
@@ -32,7 +42,7 @@ class Host:
     def __init__(self, home: Path) -> None:
         self.home, self.log = home, home / "log"
         (home / "bin").mkdir()
-        for name in ("systemctl", "systemd-run", "nft"):
+        for name in ("systemctl", "systemd-run", "nft", "ip", "tc", "unshare", "docker"):
             path = home / "bin" / name
             path.write_text(STAND_IN.format(log=self.log, home=home))
             path.chmod(0o755)
@@ -68,7 +78,7 @@ def test_the_guard_is_armed_before_and_disarmed_after(host):
     began = time.time()
     answer = host.run(fault="pause_process", unit="redis-server")
     assert host.told == [
-        GUARD.format("60.5", "systemctl kill --signal=SIGCONT redis-server"),
+        GUARD.format("60.5", f"sh -c {RESUME} failover-undo redis-server"),
         "systemctl kill --signal=SIGSTOP redis-server",
         "systemctl kill --signal=SIGCONT redis-server",
         DISARM,
@@ -94,6 +104,62 @@ def test_a_network_fault_is_a_table_that_goes_again(host):
     assert host.told == [GUARD.format("60.5", undo), "nft -f -", undo, DISARM]
     assert "ip saddr 10.0.0.3 drop" in (host.home / "rules").read_text()
     assert "10.0.0.2, 10.0.0.3" in answer["what"]
+
+
+def test_a_stopped_unit_starts_again_with_its_socket_and_its_active_dependents(host):
+    (host.home / "related-a").write_text("a.socket\nb idle.service\n")
+    (host.home / "related-b").write_text("c a\n")
+    assert host.run(fault="stop_unit", unit="a", hold_seconds=0)["restarted"] is False
+    undo = "systemctl start --no-block a a.socket b c"
+    assert host.told == [GUARD.format("60", undo), "systemctl stop --no-block a a.socket b c", undo, DISARM]
+
+
+@pytest.mark.parametrize("restarting", [True, False])
+def test_sigcont_may_fail_only_while_the_unit_restarts(host, restarting):
+    failing = "systemctl kill --signal=SIGCONT watched\n" + "systemctl is-active --quiet watched\n" * restarting
+    (host.home / "broken").write_text(failing)
+    result = host.run(fault="pause_process", unit="watched", hold_seconds=0)
+    assert result["restarted" if restarting else "failed"]
+    assert (DISARM in host.told) == restarting
+
+
+def test_the_first_of_two_faults_is_reverted_if_the_second_fails(host):
+    (host.home / "broken").write_text("systemctl stop --no-block a\n")
+    assert host.run(fault="cut_link", peers=["10.0.0.2"], also={"fault": "stop_unit", "unit": "a"})["failed"]
+    assert "ip saddr 10.0.0.2 drop" in (host.home / "rules").read_text()
+    for undo in ("delete table inet sutazai_failover", "systemctl start --no-block a"):
+        assert undo in host.told[0] and undo in " ".join(host.told[-2:])
+
+
+@pytest.mark.parametrize(("handle", "message"), [("1:", "would replace the qdisc fq of eth9"), ("0:", "sch_netem")])
+def test_a_delay_needs_netem_and_the_default_qdisc(host, handle, message):
+    (host.home / "qdiscs").write_text(f'[{{"kind": "fq", "handle": "{handle}"}}]')
+    (host.home / "broken").write_text("unshare --net tc qdisc add dev lo root netem\n")
+    assert message in host.run(fault="delay", peers=["10.0.0.2"])["msg"]
+    assert not [line for line in host.told if line.startswith(("tc", "systemd-run"))]
+
+
+@pytest.mark.parametrize(("kind", "removed"), [("netem 5a17:", True), ("fq", False)])
+def test_a_delay_removes_only_its_own_qdisc(host, kind, removed):
+    (host.home / "qdiscs").write_text(f'[{{"kind": "{kind}", "handle": "0:"}}]')
+    assert host.run(fault="delay", peers=["10.0.0.2"], hold_seconds=0)["changed"]
+    assert "tc qdisc add dev eth9 root handle 5a17: netem delay 200ms limit 100000" in host.told
+    assert ("tc qdisc del dev eth9 root handle 5a17:" in host.told) == removed
+
+
+def test_the_processes_of_a_container_are_paused_and_resumed(host):
+    process = subprocess.Popen(["sleep", "600"])
+    try:
+        status = Path(f"/proc/{process.pid}/status")
+        (host.home / "pid").write_text(f"{process.pid}\n99999999\n")  # the second process has exited
+        fault = host.start(fault="pause_containers", unit="ai-agent", hold_seconds=600)
+        eventually(lambda: "stopped" in status.read_text())
+        fault.send_signal(signal.SIGTERM)
+        assert fault.result()["failed"]
+        eventually(lambda: "stopped" not in status.read_text())
+    finally:
+        process.kill()
+        process.wait()
 
 
 def test_a_killed_process_is_left_to_systemd(host):
@@ -159,7 +225,7 @@ def test_memory_that_nobody_counts_is_said(host):
 
 
 def test_without_a_guard_there_is_no_fault(host):
-    (host.home / "broken").write_text(GUARD.format("60.5", "systemctl kill --signal=SIGCONT redis-server") + "\n")
+    (host.home / "broken").write_text(GUARD.format("60.5", f"sh -c {RESUME} failover-undo redis-server") + "\n")
     answer = host.run(fault="pause_process", unit="redis-server")
     assert answer["failed"] and "rollback timer could not be started" in answer["msg"]
     assert len(host.told) == 1

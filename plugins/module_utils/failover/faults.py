@@ -11,15 +11,23 @@ from typing import Any
 
 TABLE = "sutazai_failover"
 GUARD_UNIT = "sutazai-failover-undo"
-PROCESS_FAULTS = ("kill_process", "pause_process", "use_up_memory")
-NETWORK_FAULTS = ("isolate_host", "cut_from_majority")
+UNIT_FAULTS = ("stop_unit", "pause_process")  # these can accompany a network fault
+PROCESS_FAULTS = ("kill_process", *UNIT_FAULTS, "use_up_memory")
+LINK_FAULTS = ("cut_link", "one_way_loss")
+NETWORK_FAULTS = ("isolate_host", "cut_from_majority", *LINK_FAULTS)
+# A unit has no process to signal while a watchdog restarts it. The restart can finish between the first two commands.
+RESUME = (
+    'systemctl kill --signal=SIGCONT "$1" || ! systemctl is-active --quiet "$1" || systemctl kill --signal=SIGCONT "$1"'
+)
+QDISC = "5a17:"  # the handle shows that a qdisc is the test's own
+UNDELAY = f'if tc qdisc show dev "$1" | grep -q "netem {QDISC}"; then tc qdisc del dev "$1" root handle {QDISC}; fi'
 # What set-property writes down would hide a limit that the unit's own files get later.
 UNLIMIT = (
     'systemctl set-property --runtime "$1" MemoryMax="$2" MemorySwapMax="$3" && '
     'rm -f "/run/systemd/system.control/$1.service.d"/50-Memory*Max.conf && systemctl daemon-reload'
 )
-POWER_FAULTS = ("stop_host", "stop_hosts")
-FAULTS = (*PROCESS_FAULTS, *NETWORK_FAULTS, *POWER_FAULTS, "fill_disk")
+POWER_FAULTS = ("stop_host", "stop_hosts", "freeze_host")
+FAULTS = (*PROCESS_FAULTS, *NETWORK_FAULTS, *POWER_FAULTS, "fill_disk", "delay", "pause_containers", "none")
 FILL_FILE = "sutazai-failover-fill"
 # Takes the space that users other than root have. Some file systems refuse the last blocks, so the remaining space decides.
 # Each step takes half: tmpfs allocates nothing if the service has written since the space was measured.
@@ -65,7 +73,20 @@ def ruleset(peers: Sequence[str]) -> str:
         ]
         lines += [f"    {'ip6' if ':' in peer else 'ip'} {direction} {peer} drop" for peer in peers]
         lines.append("  }")
-    return "\n".join([*lines, "}"]) + "\n"
+    # The traffic of containers passes neither input nor output.
+    lines += ["  chain forward {", "    type filter hook forward priority -300; policy accept;"]
+    lines += [f"    {'ip6' if ':' in peer else 'ip'} {end} {peer} drop" for peer in peers for end in ("saddr", "daddr")]
+    return "\n".join([*lines, "  }", "}"]) + "\n"
+
+
+def loss_ruleset(peers: Sequence[str], percent: int) -> str:
+    """Drops packets as they arrive, so the sender gets no error. The hook also covers packets for containers."""
+    if not 1 <= percent <= 100:
+        raise Impossible(f"percent is {percent}. Set a value from 1 to 100.")
+    share = f"numgen random mod 100 < {percent} " if percent < 100 else ""
+    rules = "".join(f"{'ip6' if ':' in peer else 'ip'} saddr {peer} {share}drop; " for peer in peers)
+    chain = f"type filter hook prerouting priority -300; policy accept; tcp dport 22 accept; {rules}"
+    return f"table inet {TABLE} {{\n  chain prerouting {{ {chain}}}\n}}\n"
 
 
 def majority(others: Sequence[str]) -> list[str]:
@@ -87,6 +108,7 @@ def plan(
     power_off: Sequence[str] = (),
     power_on: Sequence[str] = (),
     memory: Memory = Memory(),
+    percent: int = 100,
 ) -> Plan:
     if fault in PROCESS_FAULTS and not unit:
         raise Impossible(f"{fault} requires unit, the name of the systemd unit to target.")
@@ -99,6 +121,8 @@ def plan(
             "such as [ipmitool, -f, /root/ipmi, -H, \"{{ bmc_address }}\", chassis, power, 'off']. The power-on "
             "command must also succeed if the host is already running."
         )
+    if fault == "freeze_host" and not (power_off and power_on):
+        raise Impossible("freeze_host requires commands. Set failover_freeze_command and failover_thaw_command.")
     if fault == "kill_process":
         return Plan(
             f"SIGKILL for every process of {unit}",
@@ -110,7 +134,7 @@ def plan(
         return Plan(
             f"SIGSTOP for every process of {unit}",
             ("systemctl", "kill", "--signal=SIGSTOP", unit),
-            ("systemctl", "kill", "--signal=SIGCONT", unit),
+            ("sh", "-c", RESUME, "failover-undo", unit),
         )
     if fault == "use_up_memory":
         return Plan(
@@ -120,20 +144,49 @@ def plan(
         )
     if fault in NETWORK_FAULTS:
         peers = majority(peers) if fault == "cut_from_majority" else peers
+        one_way = fault == "one_way_loss"
         return Plan(
-            f"isolated from {', '.join(peers)} by nftables",
+            f"{f'{percent} % packet loss' if one_way else 'isolated'} from {', '.join(peers)} by nftables",
             ("nft", "-f", "-"),
             # Succeeds where there is no such table, too.
             ("nft", f"add table inet {TABLE}; delete table inet {TABLE}"),
-            stdin=ruleset(peers),
+            stdin=loss_ruleset(peers, percent) if one_way else ruleset(peers),
         )
-    return Plan(f"powered off ({power_off[0]})", tuple(power_off), tuple(power_on))
+    return Plan(
+        f"{'frozen' if fault == 'freeze_host' else 'powered off'} ({power_off[0]})", tuple(power_off), tuple(power_on)
+    )
 
 
 def in_parallel(commands: Sequence[Sequence[str]]) -> tuple[str, ...]:
     """One command that runs all of them, and fails if one of them fails."""
     starts = "".join(f'{shlex.join(command)} & pids="$pids $!"; ' for command in commands)
     return ("sh", "-c", f'pids=; {starts}code=0; for pid in $pids; do wait "$pid" || code=1; done; exit $code')
+
+
+def together(first: Plan, second: Plan) -> Plan:
+    inject = ("sh", "-c", f"{shlex.join(first.inject)} && {shlex.join(second.inject)}")
+    return Plan(f"{first.what}, and {second.what}", inject, in_parallel([first.undo, second.undo]), first.stdin)
+
+
+def plan_stop(units: Sequence[str]) -> Plan:
+    """Neither command blocks, because a slow shutdown or start would outlast the rollback timer."""
+    stop, start = (("systemctl", verb, "--no-block", *units) for verb in ("stop", "start"))
+    return Plan(f"stopped {', '.join(units)}", stop, start)
+
+
+def plan_delay(device: str, seconds: float) -> Plan:
+    netem = ("netem", "delay", f"{seconds * 1000:g}ms", "limit", "100000")
+    inject = ("tc", "qdisc", "add", "dev", device, "root", "handle", QDISC, *netem)
+    return Plan(f"delay of {seconds:g} s on {device}", inject, ("sh", "-c", UNDELAY, "failover-undo", device))
+
+
+def plan_pause(name: str, pids: Sequence[str]) -> Plan:
+    """A process may have exited, for example because Swarm has replaced its container."""
+    if not pids:
+        raise Impossible(f"No running container has {name} in its name. Choose another host.")
+    script = 'for pid; do kill -{} "$pid" || [ ! -d "/proc/$pid" ] || code=1; done; exit $code'
+    stop, resume = (("sh", "-c", "code=0; " + script.format(signal), "failover", *pids) for signal in ("STOP", "CONT"))
+    return Plan(f"SIGSTOP for the containers of {name}", stop, resume)
 
 
 def plan_power(hosts: Sequence[Mapping[str, Any]]) -> Plan:

@@ -18,6 +18,10 @@ GRACE_SECONDS = 5.0  # beyond the deadline, for a library to notice that its con
 WATCH_SECONDS = 0.05
 
 
+class NoResult(Exception):
+    """The write was acknowledged, but its result did not arrive in time."""
+
+
 class Session(Protocol):
     """A connection of one writer."""
 
@@ -53,14 +57,16 @@ class Log:
         load = [round(value, 2) for value in os.getloadavg()]
         self.put("begin", component=component, wall=self.wall, series=series, rate=rate, deadline=deadline, load=load)
 
-    def write(self, series: str, number: int, began: float, ended: float, error: str = "") -> None:
+    def write(
+        self, series: str, number: int, began: float, ended: float, error: str = "", accepted: bool = False
+    ) -> None:
         self.put(
             "write",
             series=series,
             number=number,
             began=round(began, 4),
             ended=round(ended, 4),
-            acknowledged=not error,
+            acknowledged=accepted or not error,
             error=error,
         )
 
@@ -97,7 +103,7 @@ class Writer(threading.Thread):
         self.drop()
 
     def attempt(self, series: str, number: int) -> None:
-        began, error = self.log.now, ""
+        began, error, accepted = self.log.now, "", False
         self.late, self.until = False, began + self.deadline
         try:
             if self.session is None:
@@ -105,11 +111,13 @@ class Writer(threading.Thread):
                 if self.late:
                     raise TimeoutError
             self.session.write(series, number)
+        except NoResult as reason:
+            error, accepted = str(reason), True
         except Exception as failure:  # pylint: disable=broad-except
             # Whatever a library raises, the attempt failed; why is written down.
             error = f"no response within {self.deadline:g} s" if self.late else sentence(failure)
         self.until = None
-        self.log.write(series, number, began, self.log.now, error)
+        self.log.write(series, number, began, self.log.now, error, accepted)
         if error:
             self.drop()
 

@@ -59,6 +59,7 @@ class Records:
     load_before: list[float] = field(default_factory=list)
     load_after: list[float] = field(default_factory=list)
     crowd: dict[str, Any] = field(default_factory=dict)
+    notes: dict[str, list[dict[str, Any]]] = field(default_factory=dict)  # other entries by kind; see timeline.py
 
 
 @dataclass(frozen=True)
@@ -101,6 +102,8 @@ def parse(lines: Iterable[str]) -> Records:
             records.crowd = {name: value for name, value in entry.items() if name != "kind"}
         elif kind == "end":
             records.ended, records.load_after = entry["at"], entry.get("load", [])
+        else:
+            records.notes.setdefault(entry.pop("kind", ""), []).append(entry)
     if records is None:
         raise Unreadable("The probe recorded nothing: it was stopped before its first write.")
     return records
@@ -137,7 +140,7 @@ def summarise(series: Series, end: float, injected: float | None) -> dict[str, A
     lost, unexpected = sorted(kept - found) if known else [], sorted(found - attempted)
     gap, gap_began = longest_gap(moments, end)
     before = [write for write in acknowledged if injected is None or write.ended < injected]
-    errors = Counter(write.error for write in series.writes if not write.acknowledged)
+    errors = Counter(write.error for write in series.writes if write.error)
     result = {
         "name": series.name,
         "may_lose": series.may_lose,

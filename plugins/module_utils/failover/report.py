@@ -9,6 +9,7 @@ from html import escape
 from typing import Any
 
 from ansible_collections.sutazai.platform.plugins.module_utils.failover.records import Records, Series, crowd_in_words
+from ansible_collections.sutazai.platform.plugins.module_utils.failover.timeline import describe
 from ansible_collections.sutazai.platform.plugins.module_utils.reports.html import document, label, line
 
 WIDTH, HEIGHT = 1120, 250
@@ -72,7 +73,7 @@ def timeline(series: Series, summary: dict[str, Any], result: dict[str, Any]) ->
     parts += _events(scale, result, floor)
     for write in series.writes:
         x, y = scale.x(write.began), scale.y(write.ended - write.began)
-        if write.acknowledged:
+        if not write.error:
             parts.append(f'<circle class="dot" cx="{x}" cy="{y}" r="2.4"/>')
         else:
             parts.append(f'<path class="cross" d="M{x - 3:.1f} {y - 3:.1f}l6 6m0-6l-6 6"/>')
@@ -86,16 +87,21 @@ def timeline(series: Series, summary: dict[str, Any], result: dict[str, Any]) ->
     return "\n".join([*parts, "</svg>"])
 
 
+def _band(first: float, last: float, floor: int, title: str) -> str:
+    size = f'width="{max(0.0, last - first):.1f}" height="{floor - TOP}"'
+    return f'<rect class="fault" x="{first}" y="{TOP}" {size}><title>{escape(title)}</title></rect>'
+
+
 def _events(scale: Scale, result: dict[str, Any], floor: int) -> list[str]:
     injected, undone, healthy = (result[f"{name}_seconds"] for name in ("injected", "undone", "healthy"))
     parts = []
+    for number, fault in enumerate(result.get("faults", []), 1):
+        x, last = scale.x(fault["injected_seconds"]), scale.x(fault["undone_seconds"])
+        parts += [_band(x, last, floor, fault["label"]), label((x + last) / 2, floor - 6, str(number))]
     if injected is not None:
         x = scale.x(injected)
         if undone is not None:
-            width = max(0.0, scale.x(undone) - x)
-            parts.append(
-                f'<rect class="fault" x="{x}" y="{TOP}" width="{width:.1f}" height="{floor - TOP}"><title>fault active</title></rect>'
-            )
+            parts.append(_band(x, scale.x(undone), floor, "fault active"))
         parts += [line("mark", x, TOP, x, floor), label(x + 5, floor - 6, "fault", anchor="start")]
     if healthy is not None:
         x = scale.x(healthy)
@@ -149,6 +155,19 @@ def _facts(meta: dict[str, Any], result: dict[str, Any]) -> str:
     )
 
 
+def _faults(result: dict[str, Any]) -> str:
+    parts = [
+        f'<p>{escape(result["summary"])}</p><p class="about">Each character is one second: . is a result, a is an '
+        "acknowledgement without a result, and X is an error. Brackets mark the fault. Results count from "
+        f"{float(result['limits']['grace_seconds']):g} s after the injection.</p>"
+    ]
+    for fault in result["faults"]:
+        figures, *strips = map(escape, describe(fault))
+        parts.append(f'<p class="{"failed" if fault["problems"] else "passed"}">{figures}</p>')
+        parts += ['<pre class="scroll">', *strips, "</pre>"]
+    return "\n".join(parts)
+
+
 def _errors(result: dict[str, Any]) -> str:
     rows = [
         f"<tr><td>{escape(one['name'])}</td><td>{count}</td><td style='text-align:left'>{escape(error)}</td></tr>"
@@ -178,7 +197,7 @@ def page(meta: dict[str, Any], records: Records, result: dict[str, Any]) -> str:
     return document(
         title,
         f'<h1>{escape(title)}</h1><p class="about">{escape(meta.get("platform") or "")} · {when}</p>\n{verdict}\n{_table(result)}\n'
-        f'{pictures}\n<p class="about">Dots are acknowledged writes and crosses are failed writes. The height shows the '
+        f'{pictures}\n<p class="about">Dots are successful writes and crosses are writes without a result. The height shows the '
         f"latency. The bracket marks the longest gap without an acknowledged write.</p>\n"
-        f"<h2>Test details</h2>{_facts(meta, result)}{_errors(result)}\n",
+        f"<h2>Test details</h2>{_faults(result) if 'faults' in result else _facts(meta, result)}{_errors(result)}\n",
     )

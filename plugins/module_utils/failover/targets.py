@@ -53,6 +53,13 @@ LOOK_SECONDS = 0.25
 # How soon a client that only waits notices that its server's host is gone, in seconds.
 IDLE, INTERVAL, COUNT = 5, 1, 3
 CROWD_SECONDS = 10.0  # for one client of many to connect
+# libpq's options for a client that has the addresses of all PostgreSQL hosts, and no DNS name for the leader.
+FIND_LEADER = {
+    "target_session_attrs": "read-write",
+    "connect_timeout": 2,
+    "tcp_user_timeout": 3000,
+    "keepalives_idle": 1,
+}
 
 
 class NotAcknowledged(Exception):
@@ -88,8 +95,8 @@ class Postgresql:
 
     series = ({"name": "append", "may_lose": False},)
 
-    def __init__(self, settings: Settings) -> None:
-        self.settings = settings
+    def __init__(self, settings: Settings, **options: Any) -> None:
+        self.settings, self.options = settings, options
         self.table = f"failover_probe_{settings.run}"
 
     def open(self, timeout: float) -> Any:
@@ -103,12 +110,11 @@ class Postgresql:
             # Without a CA it is somebody's own test server.
             sslmode="verify-full" if wanted.ca_file else "prefer",
             sslrootcert=wanted.ca_file or None,
-            connect_timeout=max(2, round(timeout)),
             application_name="failover-probe",
             autocommit=True,
-            keepalives_idle=IDLE,
             keepalives_interval=INTERVAL,
             keepalives_count=COUNT,
+            **{"connect_timeout": max(2, round(timeout)), "keepalives_idle": IDLE, **self.options},
         )
         connection.prepare_threshold = None  # a pooler gives each transaction another server
         return connection

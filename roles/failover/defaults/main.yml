@@ -20,7 +20,19 @@ failover_recovery_timeout_seconds: 300
 failover_max_gap_seconds: 0
 failover_power_off_command: []
 failover_power_on_command: []
+failover_freeze_command: []
+failover_thaw_command: []
 failover_command: []
+
+# Tests of the whole platform
+failover_api_key: "{{ __failover_edge.gateway_api_key | default('') }}"
+failover_prometheus_password: "{{ __failover_monitor.prometheus_password | default('') }}"
+failover_tenant: 0
+failover_rates: {}
+failover_limits: {}
+failover_application: {}
+failover_units: {}
+failover_steady_seconds: 10
 
 # How a client reaches the clusters
 failover_ca_file: "{{ platform_tls_ca_file | default('/etc/sutazai/pki/ca.crt') }}"

@@ -2,7 +2,9 @@
 - name: Inject the fault, wait, and revert the fault
   sutazai.platform.failover_fault:
     fault: "{{ failover_test.fault }}"
-    unit: "{{ __failover_component.unit }}"
+    unit: "{{ failover_test.unit | default(__failover_component.unit) }}"
+    percent: "{{ failover_test.percent | default(omit) }}"
+    delay_seconds: "{{ failover_test.delay_seconds | default(omit) }}"
     peers: "{{ __failover_peers }}"
     directory: "{{ __failover_component.directory }}"
     hold_seconds: "{{ __failover_hold }}"
@@ -14,10 +16,10 @@
 
 - name: Power the hosts off, wait, and power them on
   sutazai.platform.failover_fault:
-    fault: "{{ 'stop_host' if failover_test.fault == 'stop_host' else 'stop_hosts' }}"
+    fault: "{{ failover_test.fault if failover_test.fault in ['stop_host', 'freeze_host'] else 'stop_hosts' }}"
     hosts: "{{ __failover_stopped }}"
-    power_off: "{{ hostvars[__failover_victim].failover_power_off_command }}"
-    power_on: "{{ hostvars[__failover_victim].failover_power_on_command }}"
+    power_off: "{{ hostvars[__failover_victim][__failover_off] }}"
+    power_on: "{{ hostvars[__failover_victim][__failover_on] }}"
     hold_seconds: "{{ __failover_hold }}"
     guard_seconds: "{{ failover_guard_seconds }}"
   delegate_to: localhost

@@ -15,8 +15,12 @@
         Add hosts to the group, or test another component.
     - holds: "{{ failover_test.fault not in __failover_power_faults or __failover_powerless | length == 0 }}"
       otherwise: >-
-        The fault type {{ failover_test.fault }} requires failover_power_off_command and failover_power_on_command. Set both in the inventory for
+        The fault type {{ failover_test.fault }} requires {{ __failover_off }} and {{ __failover_on }}. Set both in the inventory for
         {{ __failover_powerless | join(', ') }}.
+    - holds: >-
+        {{ failover_test.fault not in ['cut_link', 'one_way_loss']
+           or failover_test.host | default('', true) | length > 0 and failover_test.peer | default('') in groups['all'] | difference([failover_test.host]) }}
+      otherwise: The fault type {{ failover_test.fault }} requires the keys host and peer. Set them to two different hosts.
     - holds: "{{ failover_test.fault != 'switchover' or failover_test.component == 'postgresql' }}"
       otherwise: The fault type switchover supports only postgresql, not {{ failover_test.component }}. Choose another fault.
     - holds: "{{ failover_test.fault != 'command' or failover_command | length > 0 }}"

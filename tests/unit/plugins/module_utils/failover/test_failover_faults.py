@@ -47,7 +47,7 @@ def test_the_rules_drop_peers_both_ways_and_keep_ssh():
     assert text.index("tcp dport 22 accept") < text.index("ip saddr 10.0.0.2 drop")
     assert text.index("tcp sport 22 accept") < text.index("ip daddr 10.0.0.2 drop")
     assert "ip6 saddr fd00::3 drop" in text and "ip6 daddr fd00::3 drop" in text
-    assert text.count("policy accept") == 2
+    assert text.count("policy accept") == 3
 
 
 @pytest.mark.skipif(not shutil.which("nft", path="/usr/sbin:/usr/bin"), reason="no nft here")
@@ -69,7 +69,7 @@ def test_a_majority_is_the_fewest_that_suffice(size, cut):
 
 def test_only_a_majority_is_cut_off():
     planned = plan("cut_from_majority", peers=[f"10.0.0.{number}" for number in range(2, 6)])
-    assert planned.stdin.count("saddr") == 3 and "10.0.0.5" not in planned.stdin
+    assert planned.stdin.count("saddr") == 2 * 3 and "10.0.0.5" not in planned.stdin
     assert plan("isolate_host", peers=[f"10.0.0.{number}" for number in range(2, 6)]).stdin.count("saddr") == 4
 
 
