@@ -20,7 +20,16 @@ def problems(test: dict[str, str], **variables: Any) -> list[str]:
     return role_checks.errors(role) + role_checks.errors(role, "run.yml")
 
 
-@pytest.mark.parametrize("test", [{}, {"host": ""}, {"host": None}, {"host": "redis-1"}])
+@pytest.mark.parametrize(
+    "test",
+    [
+        {},
+        {"host": ""},
+        {"host": None},
+        {"host": "redis-1"},
+        {"fault": "cut_link", "host": "redis-1", "peer": "client-1"},
+    ],
+)
 def test_a_valid_test_passes(test: dict[str, str]) -> None:
     assert problems(test) == []
 
@@ -34,6 +43,8 @@ def test_a_valid_test_passes(test: dict[str, str]) -> None:
         ({"component": "consul"}, {}, "the group consul_servers has no hosts"),
         ({"fault": "stop_host"}, {}, "Set both in the inventory for redis-1"),
         ({"fault": "switchover"}, {}, "supports only postgresql, not redis"),
+        ({"fault": "freeze_host"}, {}, "requires failover_freeze_command"),
+        ({"fault": "cut_link", "host": "redis-1", "peer": "redis-1"}, {}, "two different hosts"),
         ({"fault": "command"}, {}, "requires failover_command"),
         ({"host": "client-1"}, {}, "client-1 is not in the group redis"),
     ],
@@ -53,3 +64,9 @@ def test_a_power_fault_stops_its_hosts_and_never_the_client(fault: str, stopped:
     inventory = {"groups": {"all": list(hosts), "clients": ["client"], "redis": ["a", "c"]}, "hostvars": hosts}
     role = Role("failover", inventory, failover_test={"component": "redis", "fault": fault}, __failover_victim="a")
     assert [host["name"] for host in role.value("__failover_stopped")] == list(stopped)
+
+
+@pytest.mark.parametrize(("client", "prober"), [("client-1", "client-1"), ("redis-1", "localhost"), ("", "localhost")])
+def test_the_controller_probes_the_platform_if_there_is_no_separate_client(client: str, prober: str) -> None:
+    role = Role("failover", INVENTORY, failover_test={"component": "platform"}, failover_client=client)
+    assert (role_checks.errors(role), role.value("__failover_prober")) == ([], prober)

@@ -70,7 +70,7 @@ def test_a_majority_is_the_fewest_that_suffice(size, cut):
 def test_only_a_majority_is_cut_off():
     planned = plan("cut_from_majority", peers=[f"10.0.0.{number}" for number in range(2, 6)])
     assert planned.stdin.count("saddr") == 2 * 3 and "10.0.0.5" not in planned.stdin
-    assert plan("isolate_host", peers=[f"10.0.0.{number}" for number in range(2, 6)]).stdin.count("saddr") == 4
+    assert plan("isolate_host", peers=[f"10.0.0.{number}" for number in range(2, 6)]).stdin.count("saddr") == 2 * 4
 
 
 def test_two_members_have_no_majority_apart_from_one():
