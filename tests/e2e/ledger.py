@@ -1,30 +1,32 @@
-"""Clients that write tasks, rows and passages while something happens to the platform, and that record what was acknowledged."""
+"""Runs the failover probe's clients at the pace of the end-to-end tests, and records what was acknowledged."""
 
 from __future__ import annotations
 
 import contextlib
 import functools
-import http.client
 import itertools
-import json
-import ssl
 import threading
 import time
-import uuid
 from collections.abc import Callable
-from dataclasses import dataclass, field
 
 import psycopg
+from ansible_collections.sutazai.platform.plugins.module_utils.failover.edge import (
+    PASSAGES_PER_AGENT,
+    PROMPT,
+    Client,
+    Edge,
+    RequestFailed,
+)
+from ansible_collections.sutazai.platform.plugins.module_utils.failover.targets import FIND_LEADER, Postgresql, Settings
 
-PROMPT = "What is the capital of France?"
+__all__ = ["PROMPT", "RETRY_AFTER_SECONDS", "Edge", "Ledger", "eventually", "longest_gap"]
+
 # Each client waits for its result. A constant rate would overload the model whenever the machine is busy.
 CLIENTS = 4
 PAUSE_SECONDS = 3
 RESULT_SECONDS = 30
 ROWS_PER_SECOND = 5
 MEMORY_PAUSE_SECONDS = 1
-# A search returns at most 50 passages, so one search lists all that an agent has.
-PASSAGES_PER_AGENT = 50
 RETRY_AFTER_SECONDS = 0.5
 PATIENCE_SECONDS = 300
 
@@ -40,28 +42,6 @@ def longest_gap(moments: list[float]) -> float:
     return round(max(later - earlier for earlier, later in itertools.pairwise(sorted(moments))), 1)
 
 
-@dataclass
-class Edge:
-    address: str
-    ca_file: str
-    key: str = field(repr=False)
-    timeout_seconds: float = 10
-
-    def request(self, method: str, path: str, body: object = None, **headers: str) -> tuple[int, str]:
-        """Status and body; 0 and the reason if there is no response."""
-        context = ssl.create_default_context(cafile=self.ca_file)
-        connection = http.client.HTTPSConnection(self.address, timeout=self.timeout_seconds, context=context)
-        try:
-            content = None if body is None else json.dumps(body)
-            connection.request(method, path, content, {"Authorization": f"Bearer {self.key}", **headers})
-            response = connection.getresponse()
-            return response.status, response.read().decode()
-        except (OSError, http.client.HTTPException) as error:
-            return 0, repr(error)
-        finally:
-            connection.close()
-
-
 class Ledger:
     """Sends tasks, every other one asynchronously, and repeats a failed request once. Inserts rows one by one.
 
@@ -73,7 +53,9 @@ class Ledger:
         self.database = {"host": ",".join(postgresql_hosts), "port": "6432", "dbname": "application"}
         self.database |= {"user": "application", "password": password}
         self.database |= {"sslmode": "verify-full", "sslrootcert": edge.ca_file}
-        self.run = uuid.uuid4().hex[:8]
+        self.client = Client(edge, tenant=7)
+        login = {"user": "application", "password": password, "database": "application", "ca_file": edge.ca_file}
+        self.table = Postgresql(Settings(self.client.run, self.database["host"], 6432, **login), **FIND_LEADER)
         self.accepted: dict[str, float] = {}  # task id: when it was acknowledged
         self.finished: list[float] = []  # when a client got the model's response
         self.failed: list[list[str]] = []  # the reasons of both attempts
@@ -91,10 +73,7 @@ class Ledger:
         self._numbers, self._row_numbers = itertools.count(), itertools.count()
 
     def __enter__(self) -> Ledger:
-        with self._connect() as connection:
-            connection.execute(
-                "CREATE TABLE IF NOT EXISTS e2e_ledger (run text, number int, PRIMARY KEY (run, number))"
-            )
+        self.table.prepare()
         for thread in self._threads:
             thread.start()
         return self
@@ -117,39 +96,30 @@ class Ledger:
             eventually(lambda: len(self.passages) >= passages, "stored passages")
             eventually(lambda: len(self.searches) >= searches, "successful searches")
 
-    def _connect(self) -> psycopg.Connection:
-        limits = {"connect_timeout": 2, "tcp_user_timeout": 3000, "keepalives_idle": 1, "keepalives_interval": 1}
-        return psycopg.connect(
-            **self.database, **limits, target_session_attrs="read-write", autocommit=True, prepare_threshold=None
-        )
-
-    def _submit(self, task_id: str, number: int) -> int:
+    def _submit(self, number: int) -> int:
         """200 if the task is finished, 202 if it is accepted, 0 if both attempts failed."""
-        task = {"task_id": task_id, "tenant_id": 7, "agent_id": f"ledger-{number % 20}", "prompt": PROMPT}
         reasons = []
         for _attempt in range(2):
-            status, body = self.edge.request("POST", "/v1/tasks", task, Prefer=("respond-async", "wait=5")[number % 2])
-            if status in (200, 202):
-                self.accepted[task_id] = time.monotonic()
-                self.retried += len(reasons)
-                return status
-            reasons.append(f"{time.strftime('%T')} {status} {body[:200]}")
-            time.sleep(RETRY_AFTER_SECONDS)
+            try:
+                finished = self.client.submit(number, f"ledger-{number % 20}", ("respond-async", "wait=5")[number % 2])
+            except RequestFailed as error:
+                reasons.append(f"{time.strftime('%T')} {error}")
+                time.sleep(RETRY_AFTER_SECONDS)
+                continue
+            self.accepted[self.client.task_id(number)] = time.monotonic()
+            self.retried += len(reasons)
+            return 200 if finished else 202
         self.failed.append(reasons)
         return 0
-
-    def _is_done(self, task_id: str) -> bool:
-        status, body = self.edge.request("GET", f"/v1/tasks/{task_id}")
-        return status == 200 and json.loads(body)["status"] == "done"
 
     def _send_tasks(self, client: int) -> None:
         self._stop.wait(client * PAUSE_SECONDS / CLIENTS)
         while not self._stop.is_set():
             number = next(self._numbers)
-            task_id = f"{self.run}-0000-4000-8000-{number:012x}"
-            status, deadline = self._submit(task_id, number), time.monotonic() + RESULT_SECONDS
+            task_id = self.client.task_id(number)
+            status, deadline = self._submit(number), time.monotonic() + RESULT_SECONDS
             while status == 202 and time.monotonic() < deadline and not self._stop.wait(0.5):
-                status = 200 if self._is_done(task_id) else 202
+                status = 200 if self.client.is_done(task_id) else 202
             if status == 200:
                 self.finished.append(time.monotonic())
             self._stop.wait(PAUSE_SECONDS)
@@ -157,39 +127,34 @@ class Ledger:
     def _insert_rows(self) -> None:
         while not self._stop.wait(1 / ROWS_PER_SECOND):
             # A row whose INSERT failed was not acknowledged, and is not expected.
-            with contextlib.suppress(psycopg.Error), self._connect() as connection:
+            with contextlib.suppress(psycopg.Error), contextlib.closing(self.table.connect()) as session:
                 while not self._stop.wait(1 / ROWS_PER_SECOND):
                     number = next(self._row_numbers)
-                    connection.execute("INSERT INTO e2e_ledger VALUES (%s, %s)", (self.run, number))
+                    session.write("rows", number)
                     self.rows[number] = time.monotonic()
 
     def insert_row(self) -> None:
         number = next(self._row_numbers)
-        with contextlib.suppress(psycopg.Error), self._connect() as connection:
-            connection.execute("INSERT INTO e2e_ledger VALUES (%s, %s)", (self.run, number))
+        with contextlib.suppress(psycopg.Error), contextlib.closing(self.table.connect()) as session:
+            session.write("rows", number)
             self.rows[number] = time.monotonic()
-
-    def _ask_memory(self, path: str, agent: int, **body: object) -> dict | None:
-        """The result, or None if the request failed or has not finished."""
-        request = {"tenant_id": 7, "agent_id": f"ledger-{self.run}-{agent}", **body}
-        status, text = self.edge.request("POST", f"/v1/memory/{path}", request)
-        return json.loads(text) if status == 200 else None
 
     def _store_passages(self) -> None:
         numbers = itertools.count()
         while not self._stop.wait(MEMORY_PAUSE_SECONDS):
             number = next(numbers)
-            passage = {"id": str(number), "text": f"Room {number} is free."}
-            if self._ask_memory("passages", number // PASSAGES_PER_AGENT, passages=[passage]):
-                self.passages[number] = time.monotonic()
+            with contextlib.suppress(RequestFailed):
+                if self.client.store(number):
+                    self.passages[number] = time.monotonic()
 
     def _search(self, agent: int) -> bool:
         """Whether the search succeeded. It must return every passage that was acknowledged before it."""
         expected = {number for number in list(self.passages) if number // PASSAGES_PER_AGENT == agent}
-        result = self._ask_memory("search", agent, prompt="Which room is free?", limit=PASSAGES_PER_AGENT)
-        if result:
-            self.not_found |= expected - {int(passage["id"]) for passage in result["passages"]}
-        return bool(result)
+        try:
+            self.not_found |= expected - self.client.search(agent)
+        except RequestFailed:
+            return False
+        return True
 
     def _search_passages(self) -> None:
         while not self._stop.wait(MEMORY_PAUSE_SECONDS):
@@ -197,18 +162,18 @@ class Ledger:
                 self.searches.append(time.monotonic())
 
     def _select(self, query: str) -> set[object]:
-        with self._connect() as connection:
-            return {row[0] for row in connection.execute(query, (self.run,))}
+        with self.table.open(2) as connection:
+            return {row[0] for row in connection.execute(query, (self.client.run,))}
 
     def losses(self) -> dict[str, list[object]]:
         """What was acknowledged and is missing, after time to work off the queues."""
         results, history = set(self.accepted), set(self.accepted)
         deadline = time.monotonic() + PATIENCE_SECONDS
         while (results or history) and time.monotonic() < deadline:
-            results = {task_id for task_id in results if not self._is_done(task_id)}
+            results = {task_id for task_id in results if not self.client.is_done(task_id)}
             history -= self._select("SELECT task_id::text FROM agent_data WHERE starts_with(task_id::text, %s)")
             time.sleep(1)
-        rows = set(self.rows) - self._select("SELECT number FROM e2e_ledger WHERE run = %s")
+        rows = set(self.rows) - set(self.table.found()["append"])
         for agent in {number // PASSAGES_PER_AGENT for number in list(self.passages)}:
             eventually(functools.partial(self._search, agent), "a successful search")
         found = {"results": results, "history rows": history, "rows": rows, "passages": self.not_found}

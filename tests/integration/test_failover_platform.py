@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import json
 import shutil
 import ssl
@@ -16,10 +17,13 @@ from ansible_collections.sutazai.platform.plugins.module_utils.failover.faults i
 from ansible_collections.sutazai.platform.plugins.module_utils.failover.records import parse
 from ansible_collections.sutazai.platform.plugins.module_utils.failover.timeline import judge_platform
 
+from tests.e2e import ledger
+from tests.integration import test_failover_probe
 from tests.integration.module_process import ModuleProcess
 from tests.integration.modules import run_ansible
 
 KEY = "the-api-key"
+database, place = test_failover_probe.database, test_failover_probe.place
 
 
 class Api(BaseHTTPRequestHandler):
@@ -113,6 +117,25 @@ def test_each_kind_of_lost_write_is_found(api):
     assert lost == {"tasks": 2, "streams": 0, "memory": 1, "application": 1} and not result["passed"]
 
 
+def test_the_ledger_of_the_end_to_end_tests_finds_each_kind_of_lost_write(api, database, monkeypatch):
+    for pause in ("PAUSE_SECONDS", "MEMORY_PAUSE_SECONDS", "PATIENCE_SECONDS"):
+        monkeypatch.setattr(ledger, pause, 0.3)
+    clients = ledger.Ledger(Edge(api.address, api.ca_file, KEY), ["127.0.0.1"], "", memory=True)
+    login = {"port": database.port, "user": "tester", "database": "postgres", "ca_file": ""}
+    clients.table.settings = dataclasses.replace(clients.table.settings, **login)
+    with clients:
+        clients.wait_for_service()
+    clients.insert_row()
+    database.sql(f"create table agent_data as select unnest(array{list(clients.accepted)}) as task_id")
+    assert (clients.losses(), clients.failed) == ({}, [])
+    assert clients.figures()["tasks acknowledged"] == len(api.history)
+    task = min(clients.accepted)
+    api.without_result.append(task)
+    del api.passages[0]
+    database.sql(f"delete from agent_data where task_id = '{task}'; delete from {clients.table.table} where number = 1")
+    assert clients.losses() == {"results": [task], "history rows": [task], "rows": [1], "passages": [0]}
+
+
 def test_an_abandoned_probe_stops_and_erases_its_tenant(api):
     assert start(api, max_seconds=0.2).result()["changed"]
     assert api.erased == [{"tenant_id": 9}]
@@ -148,7 +171,7 @@ def test_the_schedule_ends_with_a_report_if_the_platform_does_not_recover(api, t
         "failover_results_directory": str(tmp_path / "results"),
         "failover_rates": {"tasks": 5, "streams": 0},
         "failover_steady_seconds": 0,
-        "failover_recovery_timeout_seconds": 3,
+        "failover_recovery_timeout_seconds": 10,
         "failover_freeze_command": ["sh", "-c", f"echo frozen >> {api.outage}"],
         "failover_thaw_command": ["true"],
         "failover_test": {
