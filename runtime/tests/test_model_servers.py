@@ -16,7 +16,7 @@ import pytest
 from servers_here import wait_for
 
 from sutazai_runtime import inference as model
-from sutazai_runtime.clients.models import client, vacancy
+from sutazai_runtime.clients.models import client, interruptible, vacancy
 from sutazai_runtime.clients.models import servers as model_servers
 from sutazai_runtime.core.settings import InferenceSettings
 from sutazai_runtime.schemas.messages import Chat, Message
@@ -33,14 +33,16 @@ class Server:
     def __init__(self, address: str, port: int, context: ssl.SSLContext | None = None) -> None:
         self.status, self.asked, self.hosts, self.clients = 200, 0, set[str](), list[str]()
         self.full, outer = False, self
-        #: Where requests wait: in the "queue", or while the model reads the "prompt".
+        #: Where requests wait: in the "queue", or while the model reads the "prompt". A hung server holds "everything".
         self.holds, self.held, self.probes = "", 0, 0
         self.waited = list[int]()
 
         class Handler(http.server.BaseHTTPRequestHandler):
             def do_GET(self):
                 outer.probes += 1
-                self.send_response(429 if outer.full else 405)
+                while outer.holds == "everything":
+                    time.sleep(0.02)
+                self.send_response(200 if self.path == "/api/version" else 429 if outer.full else 405)
                 self.end_headers()
 
             def do_POST(self):
@@ -170,6 +172,25 @@ def test_a_request_moves_to_a_host_that_becomes_free_unless_it_has_started(pool,
             first.holds = ""
         result.result()
     assert [first.asked, second.asked] == generated and first.held == 1
+
+
+@pytest.mark.parametrize(
+    ("holds", "host"),
+    [(("everything", ""), "127.0.0.2"), (("prompt", ""), "127.0.0.1"), (("everything", "everything"), "127.0.0.1")],
+    ids=["hung", "slow", "all hung"],
+)
+def test_a_silent_request_moves_only_from_a_hung_server_to_a_working_one(pool, monkeypatch, holds, host):
+    backend, (first, second) = pool
+    backend = model.HttpBackend(backend._settings.model_copy(update={"timeout_seconds": 60}))
+    monkeypatch.setattr(interruptible, "SILENCE_SECONDS", 0)
+    monkeypatch.setattr(client, "HUNG_SECONDS", 60 if "prompt" in holds else 0.1)
+    first.holds, second.holds = holds
+    with backend._servers.asking("127.0.0.2"), ThreadPoolExecutor() as threads:
+        result = threads.submit(backend.generate, REQUEST)
+        wait_for(lambda: result.done() or (host == "127.0.0.1" and first.probes > 1), "the server is not checked", 60)
+        first.holds = ""
+        assert result.result() == host
+    second.holds = ""
 
 
 def test_a_host_that_is_free_because_it_fails_attracts_a_request_only_once(pool, monkeypatch):

@@ -14,6 +14,8 @@ class ModelCall:
     check: Callable[[], None] = lambda: None
     #: Like `check`, until the first byte of the current request's response.
     while_queued: Callable[[], None] | None = None
+    #: Whether the current request's server has stopped responding. Called while the server is silent.
+    server_hangs: Callable[[], bool] = lambda: False
     #: The text that earlier attempts have streamed.
     streamed: str = ""
     #: Called when a model server starts its response.

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import json
+import logging
 import time
 from collections import deque
 from collections.abc import Callable, Iterator, Mapping
@@ -36,6 +38,10 @@ FIRST_PAUSE_SECONDS, LONGEST_PAUSE_SECONDS = 0.1, 2.0
 # Batching delays a token by at most this share of the generation so far, and by at most this time.
 BATCH_SHARE, LONGEST_BATCH_SECONDS = 0.03, 0.12
 BUFFERED_READ_SECONDS = 0.002
+# As in Consul's check of a model server.
+HUNG_SECONDS = 10.0
+
+log = logging.getLogger(__name__)
 
 
 @contextlib.contextmanager
@@ -91,6 +97,8 @@ def checked_vectors(vectors: list[list[float]], dimensions: int) -> list[list[fl
 class ModelClient:
     #: The start of each request's path.
     _prefix = ""
+    #: A path that needs no slot and no model.
+    _status_path = "/api/version"
 
     def __init__(
         self, settings: InferenceSettings, memory: MemoryStore | None = None, model: ModelSettings | None = None
@@ -161,6 +169,26 @@ class ModelClient:
             call.paused = False
             pause = min(2 * pause, LONGEST_PAUSE_SECONDS)
 
+    def _hangs(self, address: str, addresses: list[str]) -> bool:
+        """A draining server refuses the check, and a slow model passes it. If no other server passes, the fault is shared."""
+
+        def status(host: str, seconds: float) -> int | None:
+            url, name = self._url.copy_with(host=host, path=self._status_path), {"sni_hostname": self._url.host}
+            try:
+                with model_call.running(model_call.ModelCall()):
+                    return self._client.current().get(url, timeout=seconds, extensions=name).status_code
+            except httpx.HTTPError as error:
+                return None if isinstance(error, httpx.TimeoutException) else 0
+
+        others = [each for each in addresses if each != address]
+        if not (others and self._settings.prefix_routing) or status(address, HUNG_SECONDS) is not None:
+            return False
+        if all(status(each, PROBE_SECONDS) != 200 for each in others):
+            return False
+        log.warning("the model server %s has stopped responding, so its request moves to another one", address)
+        self._servers.rest(address)
+        return True
+
     def _answer(self, stack: contextlib.ExitStack, path: str, body: Mapping[str, Any]) -> httpx.Response:
         """The response of the first server with a free slot. If all are full, a chat waits in a server's queue until any has a slot."""
         api, content = self._client.current(), json.dumps(body, allow_nan=False).encode()
@@ -193,6 +221,7 @@ class ModelClient:
             more = REPORT_START if others else {} if may_queue else NO_QUEUE
             request = request_to(address, "POST", more, content=content)
             call.while_queued = VacancyWatch(others, is_free).check if others else None
+            call.server_hangs = functools.partial(self._hangs, address, addresses)
             with contextlib.ExitStack() as attempt:
                 attempt.enter_context(self._servers.asking(address))
                 tracing.annotate({"server.address": address, "gen_ai.request.model": str(body.get("model", ""))})

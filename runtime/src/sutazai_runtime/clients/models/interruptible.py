@@ -14,6 +14,8 @@ from sutazai_runtime.clients import model_call
 from sutazai_runtime.clients.host_client import LIVENESS
 
 SLICE_SECONDS = 0.25
+# How long a model server may be silent before it is checked.
+SILENCE_SECONDS = 5.0
 # Below the 60 s of the proxy in front of a model server. With httpx's 5 s, most requests would start with a TLS handshake.
 KEEP_ALIVE_SECONDS = 50
 IDLE_CONNECTIONS = 64
@@ -25,6 +27,7 @@ class _Stream(httpcore.NetworkStream):
 
     def read(self, max_bytes: int, timeout: float | None = None) -> bytes:
         call, deadline = model_call.current(), time.monotonic() + (timeout or math.inf)
+        check_at, hangs = time.monotonic() + SILENCE_SECONDS, False
         while True:
             call.check()
             try:
@@ -37,6 +40,12 @@ class _Stream(httpcore.NetworkStream):
                     raise httpcore.ReadError(str(error)) from error
                 if time.monotonic() > deadline:
                     raise
+                # Only after another read, because output can arrive during the check.
+                if hangs:
+                    raise httpcore.ReadError("the model server has stopped responding") from error
+            if time.monotonic() > check_at:
+                hangs = call.server_hangs()
+                check_at = time.monotonic() + SILENCE_SECONDS
             if call.while_queued:
                 call.while_queued()
 

@@ -32,6 +32,7 @@ class OpenAiBackend(ModelClient):
     ) -> None:
         super().__init__(settings, memory, model)
         self._prefix = self._url.path.rstrip("/")
+        self._status_path = f"{self._prefix}/models"
 
     def generate(self, request: TaskRequest) -> str:
         chat = Chat(messages=(Message(role="user", content=request.prompt),))

@@ -16,7 +16,7 @@ from sutazai_runtime.core.errors import InvalidRequest, Refused, TooLong, Unavai
 
 # How long an answer of the name service counts, and how long a server that didn't answer is asked only if no other can be.
 KNOWN_SECONDS = 2.0
-REST_SECONDS = 10.0
+REST_SECONDS = 30.0
 TOO_LONG = "exceeds the context length"
 # By Ollama, llama-server, and vLLM or OpenAI.
 OVERFLOW = (TOO_LONG, "exceeds the available context size", "maximum context length", "context_length_exceeded")
