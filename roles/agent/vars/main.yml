@@ -31,7 +31,7 @@ __agent_autoscaled_labels:
 __agent_container_labels:
   sutazai.service: "{{ agent_consul_service }}"
   sutazai.port: "8080"
-  sutazai.check-path: /health
+  sutazai.check-path: /health?routing
   sutazai.metrics-path: /metrics
   sutazai.tags: "{{ agent_tags | join(',') }}"
   sutazai.grpc.service: "{{ agent_consul_service }}-grpc"
@@ -196,7 +196,7 @@ __agent_configs:
 # Importing the module socket would take almost as long as the rest of the check.
 __agent_health_probe: >-
   import _socket, os, sys;
-  ask = lambda path: (s := _socket.socket()).settimeout(4) or s.connect(('127.0.0.1', 8080))
+  ask = lambda path: (s := _socket.socket()).settimeout(55) or s.connect(('127.0.0.1', 8080))
   or s.sendall(b'GET %s HTTP/1.0\r\n\r\n' % path) or s.recv(64);
   b' 200 ' in ask(b'/health') or sys.exit(1)
 # An old image ignores the identity mode, and must never get requests. Each container is asked until it passes once, because each request is audited.
@@ -207,7 +207,8 @@ __agent_identity_probe: >-
 __agent_old_image_hint: >-
   If the new containers are unhealthy, agent_image may be too old to check identities (agent_identity_mode is {{ agent_identity_mode }}). Use a current
   image, or set agent_identity_mode to none to run the old image without that protection (docs/run/workers.md#roll-back-an-agent-release).
-# Consul's check takes an agent out of the routing. This check admits a new agent, and has Swarm replace one that hangs for a minute.
+# Consul's check takes an agent out of the routing. This check admits a new agent, and has Swarm replace one that hangs for 4 minutes.
+# With a short timeout, an overload would replace all agents at once.
 __agent_healthcheck:
   test:
     - CMD
@@ -216,7 +217,7 @@ __agent_healthcheck:
     - -c
     - "{{ __agent_health_probe }}{{ '' if agent_identity_mode == 'none' else '; ' ~ __agent_identity_probe }}"
   interval_seconds: 15
-  timeout_seconds: 5
+  timeout_seconds: 60
   retries: 3
   start_interval_seconds: 3
   fallback_interval_seconds: 5 # before Docker 25, a new agent waits a whole interval

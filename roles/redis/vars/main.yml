@@ -79,6 +79,7 @@ __redis_agent_commands:
   - (~usage:counters +eval +hgetall +del)
   - (~usage:stopped +smembers)
   - (~task:*:client +eval +get +set)
+  - (+publish +subscribe &updates:heartbeats:agents)
 __redis_agent_mode_commands:
   cluster: [+cluster|slots, +command, +asking, +wait]
   # With PUBLISH on other channels, an agent could send a forged result to another agent.

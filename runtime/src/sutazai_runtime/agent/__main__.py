@@ -32,6 +32,7 @@ from sutazai_runtime.agent.rpc import Rpc
 from sutazai_runtime.agent.service import LocalService, Service
 from sutazai_runtime.agent.settings import AgentSettings
 from sutazai_runtime.clients.broker.app import create_app
+from sutazai_runtime.clients.heartbeat import Heartbeat
 from sutazai_runtime.clients.history.reader import History
 from sutazai_runtime.clients.inference import backend_of
 from sutazai_runtime.clients.memory.passages import memory_of
@@ -141,6 +142,17 @@ def history_of(settings: AgentSettings) -> History | None:
     return History(history) if history.nodes and settings.execution == "queue" else None
 
 
+def start_heartbeat(health: Health, rpc: Rpc | None) -> None:
+    loop, heartbeat = asyncio.get_running_loop(), Heartbeat(RedisSettings.load(), "agents", ["requests"])
+
+    def changed() -> None:
+        health.withdrawn = bool(heartbeat.reason)
+        if rpc:
+            asyncio.run_coroutine_threadsafe(rpc.set_serving(not health.withdrawn), loop)
+
+    heartbeat.start(changed)
+
+
 async def serve(settings: AgentSettings, service: Service, backend: str, history: History | None) -> None:
     verifier = Verifier(IdentitySettings.load())
     loop, health = asyncio.get_running_loop(), Health()
@@ -166,6 +178,8 @@ async def serve(settings: AgentSettings, service: Service, backend: str, history
     rpc = Rpc(settings, service, verifier, history.find if history else None) if settings.grpc_port else None
     if rpc:
         await rpc.start()
+    if settings.execution == "queue":
+        start_heartbeat(health, rpc)
     serving = asyncio.create_task(http.serve([listener]))
     await asked.wait()
     log.info(

@@ -16,6 +16,7 @@ from starlette.exceptions import HTTPException
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from sutazai_runtime import __version__
+from sutazai_runtime.agent.access import OPEN_PATHS
 from sutazai_runtime.agent.body import body_of
 from sutazai_runtime.agent.callers import caller_of
 from sutazai_runtime.agent.consumers import Consumers
@@ -45,10 +46,12 @@ log = logging.getLogger(__name__)
 
 
 class Health:
-    """Whether the agent wants new requests. What it depends on isn't asked: if the broker is away, no other agent has a better one."""
+    """Whether the agent wants new requests."""
 
     def __init__(self) -> None:
         self.draining = False
+        #: Whether other agents reach Redis and this one does not. A new container would not help, so only `/health?routing` fails.
+        self.withdrawn = False
 
 
 class Metrics:
@@ -130,6 +133,20 @@ class NameTrace:
         await self.app(scope, receive, naming)
 
 
+class RejectWhileWithdrawn:
+    """ASGI middleware. The gateway retries on another agent, also if the fault keeps Consul from changing the routes."""
+
+    def __init__(self, app: ASGIApp, health: Health) -> None:
+        self.app, self.health = app, health
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        app = self.app
+        if self.health.withdrawn and scope["type"] == "http" and scope["path"] not in OPEN_PATHS:
+            problem = Problem(HTTPStatus.SERVICE_UNAVAILABLE, "this agent cannot reach Redis. Retry the request")
+            app = problem_response(Request(scope), problem)
+        await app(scope, receive, send)
+
+
 class TaskQuery(BaseModel):
     """Other parameters are ignored, such as one that a client adds to bypass a cache."""
 
@@ -187,6 +204,7 @@ def create_http(
             "exclude": lambda scope: not scope["path"].startswith("/v1/"),
         },
     )
+    app.add_middleware(RejectWhileWithdrawn, health=health)
     app.add_middleware(Measure, metrics=metrics)
     app.add_middleware(NameTrace)
 
@@ -211,9 +229,11 @@ def create_http(
         )
 
     @app.get("/health")
-    async def get_health() -> Response:
-        body = {"status": "draining" if health.draining else "ok", "execution": service.name, "backend": backend}
-        return JSONResponse(body, 503 if health.draining else 200)
+    async def get_health(request: Request) -> Response:
+        withdrawn = health.withdrawn and "routing" in request.query_params
+        status = "draining" if health.draining else "withdrawn" if withdrawn else "ok"
+        body = {"status": status, "execution": service.name, "backend": backend}
+        return JSONResponse(body, 200 if status == "ok" else 503)
 
     @app.get("/metrics")
     async def get_metrics() -> Response:

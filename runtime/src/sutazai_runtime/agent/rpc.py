@@ -78,8 +78,12 @@ class Rpc:
 
     async def start(self) -> None:
         await self.server.start()
+        await self.set_serving(True)
+
+    async def set_serving(self, serving: bool) -> None:
+        statuses = health_pb2.HealthCheckResponse
         for name in ("", SERVICE):
-            await self.health.set(name, health_pb2.HealthCheckResponse.SERVING)
+            await self.health.set(name, statuses.SERVING if serving else statuses.NOT_SERVING)
 
     async def drain(self) -> None:
         await self.health.enter_graceful_shutdown()

@@ -112,8 +112,7 @@ class WrongMode(RedisError):
     """The settings describe another mode than the one that Redis runs in."""
 
 
-def connect(settings: RedisSettings) -> Client:
-    """A client that outlives failovers: it asks again with growing pauses, and always knows the members that it was told."""
+def login_options(settings: RedisSettings) -> dict[str, Any]:
     options: dict[str, Any] = {}
     if settings.tls:
         options |= {"ssl": True, "ssl_ca_certs": str(settings.ca_file)}
@@ -122,6 +121,12 @@ def connect(settings: RedisSettings) -> Client:
             "username": settings.username,
             "password": read_secret(settings.password_file, "SUTAZAI_REDIS_PASSWORD_FILE"),
         }
+    return options
+
+
+def connect(settings: RedisSettings) -> Client:
+    """A client that survives failovers. It retries with exponential backoff, and never forgets the configured nodes."""
+    options = login_options(settings)
     retry = Retry(ExponentialWithJitterBackoff(base=0.1, cap=2.0), settings.retries)
     if settings.sentinels:
         return SentinelClient(settings, retry, options)

@@ -12,6 +12,7 @@ from collections.abc import Sequence
 from pydantic import ValidationError
 
 from sutazai_runtime.clients.broker.app import create_app
+from sutazai_runtime.clients.heartbeat import Heartbeat
 from sutazai_runtime.clients.history.database import Database
 from sutazai_runtime.clients.state import State, connect
 from sutazai_runtime.core import tracing
@@ -45,7 +46,7 @@ def main(arguments: Sequence[str] | None = None) -> None:
         signal.signal(number, lambda *_: writer.stop())
     if days:
         threading.Thread(target=enforce, args=(Database(settings, STATEMENT_SECONDS), days), daemon=True).start()
-    writer.run()
+    writer.run_supervised(Heartbeat(redis, "workers", [settings.queue]))
     tracing.send()
 
 

@@ -16,12 +16,12 @@ from typing import Any
 
 from celery import Celery
 
-from sutazai_runtime.clients.broker.connection import BrokerConnection
 from sutazai_runtime.clients.broker.mailbox import answer_pings
 from sutazai_runtime.clients.broker.recorder import Recorder
 from sutazai_runtime.clients.history.database import Database
 from sutazai_runtime.clients.result_budget import BudgetSettings, ResultBudget
 from sutazai_runtime.clients.state import State
+from sutazai_runtime.clients.supervised import SupervisedConnection
 from sutazai_runtime.core import tracing
 from sutazai_runtime.history.table import insert
 from sutazai_runtime.schemas.history import halves_of, traces_of
@@ -46,7 +46,7 @@ class Batch:
     written: bool = False
 
 
-class Writer(BrokerConnection):
+class Writer(SupervisedConnection):
     def __init__(
         self, app: Celery, name: str, queue: str, database: Database, connect_redis: Callable[[], State]
     ) -> None:
@@ -86,6 +86,7 @@ class Writer(BrokerConnection):
         self._recorder.closed()
 
     def worked(self) -> None:
+        self.supervise()
         if self._batch and self._batch.written:
             self._settle(self._batch)
             self._batch = None

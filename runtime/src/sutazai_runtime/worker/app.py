@@ -46,6 +46,7 @@ def create_worker_app() -> Celery:
     app = create_app(settings, BrokerSettings.load())
     register(app, settings, Tools(RedisSettings.load(), inference, memory, HistorySettings.load().queue))
     register_erasure(app)
+    app.conf.worker_consumer = "sutazai_runtime.worker.health:WithdrawingConsumer"
     tracing.name_in_logs()
     app.conf.worker_log_format += " trace=%(trace)s"
     app.conf.worker_task_log_format += " trace=%(trace)s"

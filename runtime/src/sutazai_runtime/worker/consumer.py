@@ -24,9 +24,9 @@ from kombu.transport.native_delayed_delivery import (
 )
 
 from sutazai_runtime.clients.broker.app import connected
+from sutazai_runtime.core.watchdog import Watchdog, WatchdogSettings
 from sutazai_runtime.worker import request
 from sutazai_runtime.worker.concurrency import LOOK_SECONDS, ConcurrencyLimit, PoolSettings
-from sutazai_runtime.worker.watchdog import Watchdog, WatchdogSettings
 
 STEP = "celery.worker.consumer.delayed_delivery:DelayedDelivery"
 

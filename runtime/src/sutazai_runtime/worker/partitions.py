@@ -29,7 +29,7 @@ from pydantic import ValidationError
 from redis.exceptions import RedisClusterException, RedisError
 
 from sutazai_runtime.clients.broker.app import GRACE_SECONDS, create_app
-from sutazai_runtime.clients.broker.connection import PAUSE_SECONDS, TICK_SECONDS, BrokerConnection
+from sutazai_runtime.clients.broker.connection import PAUSE_SECONDS, TICK_SECONDS
 from sutazai_runtime.clients.broker.mailbox import answer_pings
 from sutazai_runtime.clients.broker.recorder import Recorder
 from sutazai_runtime.clients.erasure.marks import drop_erased
@@ -37,6 +37,7 @@ from sutazai_runtime.clients.inference import backend_of
 from sutazai_runtime.clients.memory.passages import memory_of
 from sutazai_runtime.clients.results import results_and_gaps
 from sutazai_runtime.clients.state import State, connect
+from sutazai_runtime.clients.supervised import SupervisedConnection
 from sutazai_runtime.core import tracing
 from sutazai_runtime.core.errors import Unavailable
 from sutazai_runtime.core.routing import IN_ORDER, TaskSettings
@@ -55,6 +56,7 @@ from sutazai_runtime.worker.backlog import SLOW_SECONDS, Partition
 from sutazai_runtime.worker.concurrency import ConcurrencyLimit, PoolSettings
 from sutazai_runtime.worker.consumer import declare_pauses
 from sutazai_runtime.worker.delivery import Delivery, Outcome, delivery_of
+from sutazai_runtime.worker.health import heartbeat_of
 from sutazai_runtime.worker.recorded import recorded_result
 from sutazai_runtime.worker.scheduling import Key, to_start
 from sutazai_runtime.worker.supervision import supervised
@@ -80,7 +82,7 @@ class Settled:
             partition.finish(delivery, outcome.dead)
 
 
-class Worker(BrokerConnection):
+class Worker(SupervisedConnection):
     def __init__(
         self,
         app: Celery,
@@ -149,6 +151,11 @@ class Worker(BrokerConnection):
     def unreachable(self, error: Exception) -> None:
         self.worked()
 
+    def withdrawn(self) -> None:
+        """Results that this worker stored later would be out of order."""
+        self._started.clear()
+        self._unwritten.clear()
+
     def finished(self) -> bool:
         return not (self._started or self._unwritten or self._settled.tasks or self._recorder.busy)
 
@@ -156,6 +163,7 @@ class Worker(BrokerConnection):
         return SLOW_SECONDS / 2 if any(partition.may_move for partition in self._partitions) else TICK_SECONDS
 
     def worked(self) -> None:
+        self.supervise()
         leaving = self._stopping.is_set()
         self._give_up()
         for partition in () if leaving else self._partitions:
@@ -355,5 +363,5 @@ def main(arguments: Sequence[str] | None = None) -> None:
         sys.exit(f"The worker cannot start: {error}")
     for number in (signal.SIGTERM, signal.SIGINT):
         signal.signal(number, lambda *_: worker.stop())
-    worker.run()
+    worker.run_supervised(heartbeat_of(given.queues.split(",")))
     tracing.send()
