@@ -119,8 +119,9 @@ components:
           - {held_by: [consul], ports: [8501], purpose: API, sources: [all, operators], tls: true, auth: token (before Consul 1.17 none for the catalogue)}
           - {held_by: [consul], ports: [8503], purpose: gRPC, sources: [all], tls: true, auth: token}
           - {held_by: [consul], ports: [8300], group: consul_servers, purpose: RPC, sources: [all], tls: true, auth: host certificate}
+          - {ports: [8600], protocols: [tcp, udp], group: consul_servers, purpose: DNS, sources: [all]}
           - {held_by: [consul], ports: [8302], group: consul_servers}
-        units: [consul, consul-dns, consul-dns-scope, consul-snapshot, systemd-resolved, dnsmasq, unbound]
+        units: [consul, consul-dns, consul-dns-failover, consul-dns-scope, consul-snapshot, systemd-resolved, dnsmasq, unbound]
         metrics: [consul]
         packages: ["consul*"]
         drain_steps: {drain: 90}
@@ -239,7 +240,7 @@ components:
         memory_mb: 32
         ports:
           - {held_by: [pgbouncer], ports: [pgbouncer_port], purpose: PostgreSQL, sources: [all, data_clients, agent_containers], tls: true, auth: password}
-        units: [pgbouncer]
+        units: [pgbouncer, pgbouncer-watchdog]
         logs: [/var/log/postgresql/pgbouncer.log]
         packages: [pgbouncer]
         drain_steps: {drain: 63}

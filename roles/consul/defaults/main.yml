@@ -29,6 +29,7 @@ consul_snapshot_keep: 48
 consul_open_files_limit: 65536
 consul_memory_max_bytes: 0
 consul_dns_forwarding: true
+consul_dns_failover: "{{ consul_servers | length > 1 }}"
 consul_dns_upstream_servers: []
 consul_reissue_tokens_before: "{{ platform_consul_reissue_tokens_before | default(0) }}"
 consul_retire_former_tokens: "{{ platform_consul_retire_former_tokens | default(false) }}"

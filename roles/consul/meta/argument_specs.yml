@@ -151,6 +151,11 @@ argument_specs:
         description: Whether to forward the host's DNS queries for C(.consul) names to the Consul agent.
         type: bool
         default: true
+      consul_dns_failover:
+        description: >-
+          Whether hosts send C(.consul) queries to a server while their own agent is down or knows no leader. The servers then serve DNS on port
+          8600 of O(consul_address), without TLS or a token. By default, true if there are several servers.
+        type: bool
       consul_dns_upstream_servers:
         description: >-
           Upstream DNS servers for all other names. If empty, the host's existing name servers are used. Ignored on hosts that run systemd-resolved.

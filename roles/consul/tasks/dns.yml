@@ -39,3 +39,17 @@
     state: link
     follow: false
   when: __consul_host.bypasses_stub
+
+- name: Install and start the failover of .consul queries
+  sutazai.platform.clustered_service:
+    name: consul-dns-failover
+    restart_paths: ["{{ __consul_dns_failover_script }}", "{{ __consul_dns_failover_settings_file }}", /etc/systemd/system/consul-dns-failover.service]
+    on_stale: restart
+    files:
+      - {path: "{{ __consul_dns_failover_script | dirname }}", state: directory, mode: "0755"}
+      - {path: "{{ __consul_dns_failover_script }}", content: "{{ lookup('ansible.builtin.file', 'consul_dns_failover.py') }}"}
+      - {path: "{{ __consul_dns_failover_settings_file | dirname }}", state: directory, mode: "0755"}
+      - {path: "{{ __consul_dns_failover_settings_file }}", content: "{{ __consul_dns_failover_settings | to_nice_json }}"}
+      - path: /etc/systemd/system/consul-dns-failover.service
+        content: "{{ lookup('sutazai.platform.template', 'consul-dns-failover.service.j2') }}"
+  when: __consul_host.resolver == 'file' or __consul_host.uses_resolved

@@ -107,6 +107,14 @@ __consul_last_contact_threshold: >-
 __consul_rejoin_age: "{{ {'server_rejoin_age_max': '8760h'} if consul_version is version('1.15.3', '>=') else {} }}"
 
 __consul_upstream_file: /etc/sutazai/resolv.upstream.conf
+__consul_dns_servers_file: /run/consul-dns.conf
+__consul_dns_failover_script: /usr/local/lib/sutazai/consul-dns-failover
+__consul_dns_failover_settings_file: /etc/sutazai/consul-dns-failover.json
+__consul_dns_failover_settings:
+  ca_file: "{{ consul_tls_ca_file }}"
+  servers: >-
+    {{ consul_servers | reject('eq', inventory_hostname) | map('extract', hostvars, 'platform_address') | list if consul_dns_failover | bool else [] }}
+  servers_file: "{{ '' if __consul_host.uses_resolved else __consul_dns_servers_file }}"
 
 # Who has left needs no token, unless it comes back as another machine.
 __consul_removed_tokens: >-

@@ -1,6 +1,6 @@
 """Has gateways send this host's Fabio requests, or none.
 
-Gateways ask Fabio for /health on the port of its requests. That is a route like any other, to Fabio's own page, from a key in Consul that
+Gateways ask Fabio for /health on the port of its requests. That is a route like any other, to Fabio's proxy for Consul, from a key in Consul that
 only this host's Fabio reads: while it isn't there, Fabio answers that there is no route, and goes on with the rest.
 
 fabio-turn wait|up|down SETTINGS    SETTINGS is a file in JSON, written by Ansible; the token is in CONSUL_HTTP_TOKEN

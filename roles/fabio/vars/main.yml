@@ -46,7 +46,7 @@ __fabio_policy:
 __fabio_turn_settings:
   consul_url: "{{ __fabio_consul_url }}"
   key: "{{ __fabio_key_prefix }}routes/health"
-  route: "route add fabio-health /health {{ __fabio_ui_url }}/"
+  route: "route add fabio-health /health http://127.0.0.1:{{ fabio_consul_port }}/"
   address: "{{ fabio_address }}"
   port: "{{ fabio_port | int }}"
   drain_seconds: "{{ fabio_drain_seconds | int }}"
