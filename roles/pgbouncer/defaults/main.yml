@@ -54,3 +54,4 @@ pgbouncer_service_check_interval_seconds: 1
 pgbouncer_service_domain: service.consul
 
 pgbouncer_health_timeout_seconds: 60
+pgbouncer_watchdog_enabled: true

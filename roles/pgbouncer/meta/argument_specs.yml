@@ -153,6 +153,12 @@ argument_specs:
         description: Per-database settings, as a mapping from database name to options such as C(pool_size=5).
         type: dict
         default: {}
+      pgbouncer_watchdog_enabled:
+        description: >-
+          Whether a watchdog restarts a hung PgBouncer, and switches over from a leader whose PgBouncer is stopped or that has lost its link to a
+          replica. It needs O(pgbouncer_register_service).
+        type: bool
+        default: true
       pgbouncer_open_files_limit:
         description: Maximum number of open files for PgBouncer. In a container, the container runtime's limit applies.
         type: int

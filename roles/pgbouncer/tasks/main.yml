@@ -11,3 +11,5 @@
   ansible.builtin.import_tasks: service.yml
 - name: Set up authentication and register the Consul services
   ansible.builtin.import_tasks: cluster.yml
+- name: Set up PgBouncer's watchdog
+  ansible.builtin.import_tasks: watchdog.yml

@@ -9,8 +9,9 @@
   loop: ["{{ pgbouncer_service_rw }}", "{{ pgbouncer_service_ro }}"]
   when: pgbouncer_register_service
 
-- name: Stop and disable PgBouncer
+- name: Stop and disable PgBouncer and its watchdog
   sutazai.platform.clustered_service:
     name: pgbouncer
     state: stopped
     enabled: false
+    units: [{name: pgbouncer-watchdog, state: stopped, enabled: false}]

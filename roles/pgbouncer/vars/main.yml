@@ -30,3 +30,15 @@ __pgbouncer_admin_command:
   - --username=pgbouncer
   - --dbname=pgbouncer
   - --set=ON_ERROR_STOP=1
+__pgbouncer_watched: "{{ pgbouncer_watchdog_enabled | bool and pgbouncer_register_service | bool }}"
+__pgbouncer_watchdog_script: /usr/local/lib/sutazai/pgbouncer-watchdog
+__pgbouncer_watchdog_settings_file: "{{ __pgbouncer_configuration_directory }}/watchdog.json"
+__pgbouncer_watchdog_settings:
+  name: "{{ inventory_hostname }}"
+  members: "{{ __pgbouncer_member_addresses }}"
+  port: "{{ pgbouncer_port | int }}"
+  patroni_port: "{{ pgbouncer_patroni_port | int }}"
+  ca_file: "{{ pgbouncer_tls_ca_file }}"
+  role_change_script: "{{ __pgbouncer_role_change_directory }}/pgbouncer"
+  service: "{{ pgbouncer_service_rw }}"
+  token_file: "{{ __pgbouncer_consul_token_file }}"
