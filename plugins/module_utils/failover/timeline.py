@@ -69,7 +69,8 @@ def _alerts(records: Records, names: list[str], start: float, end: float) -> lis
     found: dict[tuple[str, str], dict[str, Any]] = {}
     for poll in polls:
         for labels in poll["new"]:
-            named = [value for value in labels.values() if value in names or value.rpartition(":")[0] in names]
+            values = [value for key, value in labels.items() if key != "prometheus"]  # that label is the sender
+            named = [value for value in values if value in names or value.rpartition(":")[0] in names]
             alert = {"name": labels["alertname"], "host": labels.get("host", "".join(named[:1]))}
             details = {"names_host": bool(named), "after_seconds": round(poll["at"] - start)}
             found.setdefault((alert["name"], alert["host"]), alert | details)

@@ -97,7 +97,10 @@ def test_each_limit_fails_a_fault(tasks, rows, problem):
 
 def test_only_new_alerts_of_the_affected_host_name_the_host():
     def names_host(at: int, host: str) -> bool | None:
-        polls = [{"at": 20, "new": []}, {"at": at, "new": [{"alertname": "Down", "instance": f"{host}:9100"}]}]
+        polls = [
+            {"at": 20, "new": []},
+            {"at": at, "new": [{"alertname": "Down", "prometheus": "node-1", "instance": f"{host}:9100"}]},
+        ]
         return timeline.measure(records(alerts=polls), FAULT, 200)["alert_names_host"]
 
     assert [names_host(50, "node-1"), names_host(50, "node-10"), names_host(5, "node-1")] == [True, False, False]
