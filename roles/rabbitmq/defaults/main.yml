@@ -35,7 +35,8 @@ rabbitmq_memory_limit_bytes: 0
 rabbitmq_disk_free_limit_bytes: 2147483648
 rabbitmq_open_files_limit: 65536
 rabbitmq_heartbeat_seconds: 60
-rabbitmq_net_tick_seconds: 60
+rabbitmq_net_tick_seconds: "{{ 60 if rabbitmq_mirrored_queues else 15 }}"
+rabbitmq_watchdog_seconds: 60
 rabbitmq_consumer_timeout_seconds: "{{ [1800, 6 * platform_model_deadline_seconds | default(900) | int] | max }}"
 rabbitmq_loopback_users: [guest]
 rabbitmq_extra_settings: {}

@@ -159,7 +159,13 @@ argument_specs:
         type: int
         default: 60
       rabbitmq_net_tick_seconds:
-        description: The Erlang C(net_ticktime), in seconds. A peer is considered down after it has not responded for about this long (plus or minus 25 %).
+        description: >-
+          The Erlang C(net_ticktime), in seconds. A peer is considered down after it has not responded for about this long (plus or minus 25 %).
+          Below 15, a broken link can pause both of its ends. The synchronisation of mirrored queues can delay ticks, so it needs a higher value.
+        type: int
+        default: "{{ 60 if rabbitmq_mirrored_queues else 15 }}"
+      rabbitmq_watchdog_seconds:
+        description: Time after which systemd kills and restarts a frozen node, in seconds. 0 disables the watchdog.
         type: int
         default: 60
       rabbitmq_consumer_timeout_seconds:

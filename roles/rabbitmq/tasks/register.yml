@@ -7,5 +7,11 @@
     consul_service_port: "{{ rabbitmq_port }}"
     consul_service_meta: "{{ __rabbitmq_metrics }}"
     consul_service_checks:
-      - {name: "RabbitMQ takes connections", tcp: "{{ rabbitmq_addresses[0] }}:{{ rabbitmq_port }}", interval: 5s, timeout: 2s}
+      - name: RabbitMQ takes connections
+        tcp: "{{ rabbitmq_addresses[0] }}:{{ rabbitmq_port }}"
+        # The kernel accepts connections for a frozen node, but cannot complete a handshake. The check has no client certificate.
+        tcp_use_tls: "{{ not rabbitmq_require_client_certificate }}"
+        tls_skip_verify: true
+        interval: 5s
+        timeout: 5s
   when: rabbitmq_register_service

@@ -1,13 +1,19 @@
-"""When a node of RabbitMQ is restarted because the others went on without it."""
+"""When rabbitmq-rejoin kills, holds or restarts a RabbitMQ node."""
 
 from __future__ import annotations
 
+import itertools
 import runpy
+import socket
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
+from tests.unit.roles.test_rabbitmq_role import files
+
 REJOIN = runpy.run_path(str(Path(__file__).parents[3] / "roles" / "rabbitmq" / "files" / "rejoin"))
+GLOBALS = REJOIN["hold"].__globals__
 THREE = ["a", "b", "c"]
 
 
@@ -30,25 +36,129 @@ def test_who_is_left_out(members, seen, expected):
     assert REJOIN["left_out"]("a", members, seen) is expected
 
 
+@pytest.mark.parametrize(
+    ("views", "reporting", "restarted", "with_mirrors"),
+    [
+        pytest.param(["a", "bc", "bc"], "abc", "a", "a", id="outside the majority"),
+        pytest.param(["a", "b", "c"], "abc", "c", "", id="three sides"),
+        pytest.param(["abc", "abc", "abc"], "ab", "b", "", id="the next node"),
+        pytest.param(["ab", "ab", ""], "ab", "c", "c", id="the others wait for a restart"),
+        pytest.param(["a", "b", ""], "ab", "", "", id="a node is down"),
+        pytest.param(["abc", "abc", "abc"], "", "", "", id="healed"),
+    ],
+)
+def test_partitioned_nodes_restart_one_at_a_time(monkeypatch, views, reporting, restarted, with_mirrors):
+    statuses = {
+        node: {"running_nodes": list(view), "partitions": dict.fromkeys(set(reporting) & set(view))} if view else {}
+        for node, view in zip(THREE, views, strict=True)
+    }
+    assert "".join(node for node in THREE if REJOIN["must_restart"](node, statuses)) == restarted
+    monkeypatch.setenv("MIRRORED_QUEUES", "1")
+    assert "".join(node for node in THREE if REJOIN["must_restart"](node, statuses)) == with_mirrors
+
+
 def test_the_log_is_followed_over_its_rotation(tmp_path):
     log = tmp_path / "rabbit@a.log"
     log.write_text("running_partitioned_network, of an earlier start\n")
-    steps = [
-        lambda: log.write_text(log.read_text() + "nothing\n"),
-        lambda: log.write_text(log.read_text() + "{inconsistent_database, running_partitioned_network, b}\n"),
-        lambda: log.rename(tmp_path / "rabbit@a.log.1"),
-        lambda: log.write_text("running_partitioned_network\n"),
-    ]
-    seen = []
+    lines = REJOIN["follow"](str(log), lambda _seconds: None)
+    assert next(lines) == b""
+    log.write_text(log.read_text() + "appended\n")
+    assert next(lines) == b"appended\n"
+    log.rename(tmp_path / "rabbit@a.log.1")
+    assert next(lines) == b""
+    log.write_text("new file\n")
+    assert next(lines) == b"new file\n"
 
-    def wait(_seconds):
-        seen.append(None)
-        if len(seen) > len(steps):
-            raise StopIteration
-        steps[len(seen) - 1]()
 
-    events = REJOIN["follow"](str(log), wait)
-    next(events)
-    assert len(seen) == 2
-    next(events)
-    assert len(seen) == 4
+class Network:
+    """Replaces the script's probes and systemctl. A link is written as its two ends, such as "ab"."""
+
+    def __init__(self, monkeypatch, cut, stopped=""):
+        self.cut, self.stopped, self.node, self.kills = [set(link) for link in cut], stopped, "", ""
+        monkeypatch.setitem(GLOBALS, "reachable", lambda peer, _seconds=0: {self.node, peer} not in self.cut)
+        monkeypatch.setitem(GLOBALS, "witnesses", self.witnesses)
+        monkeypatch.setitem(GLOBALS, "has_process", lambda: self.node not in stopped)
+        monkeypatch.setitem(GLOBALS, "subprocess", SimpleNamespace(run=self.run))
+
+    def witnesses(self, peer, nodes):
+        return sum({node, peer} not in self.cut and not {node, peer} & set(self.stopped) for node in nodes)
+
+    def run(self, command, check):
+        assert command == ["systemctl", "kill", "--signal=KILL", "rabbitmq-server"]
+        self.kills += self.node
+
+    def killed(self, members="abc", paused=""):
+        for node in members:
+            self.node = node
+            REJOIN["check_links"](node, list(members), node in paused)
+        return self.kills
+
+
+@pytest.mark.parametrize(
+    ("members", "cut", "stopped", "killed"),
+    [
+        *(("abc", [first + last], "", last) for first, last in itertools.combinations("abc", 2)),
+        pytest.param("abc", [], "", "", id="no fault"),
+        pytest.param("abc", ["ab", "ac"], "", "", id="a dead or isolated host"),
+        pytest.param("abc", ["ab", "ac", "bc"], "", "", id="all links"),
+        pytest.param("abc", ["ac"], "a", "", id="the other end is stopped"),
+        pytest.param("abc", ["ac"], "b", "", id="the witness is stopped"),
+        pytest.param("abc", ["ac"], "c", "", id="already held"),
+        pytest.param("ab", ["ab"], "", "", id="two nodes"),
+        pytest.param("abcde", ["ab", "ac"], "", "bc", id="a majority remains"),
+        pytest.param("abcde", ["ab", "ac", "ad"], "", "", id="no majority would remain"),
+    ],
+)
+def test_which_end_of_a_broken_link_is_killed(monkeypatch, members, cut, stopped, killed):
+    assert Network(monkeypatch, cut, stopped).killed(members) == killed
+
+
+def test_a_peer_that_returns_during_the_query_causes_no_kill(monkeypatch):
+    Network(monkeypatch, [])
+    assert REJOIN["yields_to"]("c", THREE, ["a"], starting=False) is None
+
+
+def test_the_first_end_restarts_if_both_have_paused(monkeypatch):
+    network = Network(monkeypatch, ["bc"])
+    network.stopped = "bc"
+    assert network.killed(paused="bc") == "b"
+
+
+@pytest.mark.parametrize("node", "ac")
+@pytest.mark.parametrize("change", [{"cut": []}, {"stopped": "ac"}], ids=["link repaired", "other end stopped"])
+def test_either_end_is_held_while_the_other_runs(monkeypatch, node, change):
+    network, messages = Network(monkeypatch, ["ac"]), []
+    network.node = node
+
+    def report(message, flush):
+        messages.append(message)
+        assert len(messages) <= 3
+        if len(messages) == 3:
+            vars(network).update(change)
+
+    monkeypatch.setitem(GLOBALS, "print", report)
+    monkeypatch.setitem(GLOBALS, "read_members", lambda: THREE)
+    REJOIN["hold"](node)
+    assert len(messages) == 3
+
+
+def test_the_probe_needs_only_the_peers_kernel(monkeypatch):
+    with socket.socket() as server:
+        server.bind(("127.0.0.1", 0))
+        monkeypatch.setitem(GLOBALS, "EPMD_PORT", server.getsockname()[1])
+        assert not REJOIN["reachable"]("rabbit@127.0.0.1", 0.2)
+        server.listen()
+        assert REJOIN["reachable"]("rabbit@127.0.0.1")
+
+
+def test_the_members_are_read_from_the_roles_file(monkeypatch, tmp_path):
+    (tmp_path / "peers").write_text(files()[str(REJOIN["PEERS"])]["content"])
+    monkeypatch.setitem(GLOBALS, "PEERS", tmp_path / "peers")
+    assert REJOIN["read_members"]() == [f"rabbit@rabbitmq-{number}" for number in (1, 2, 3)]
+
+
+@pytest.mark.parametrize(("mirrored", "seconds"), [(False, 15), (True, 60)])
+def test_the_tick_time_leaves_time_for_the_kill(mirrored, seconds):
+    written = files(rabbitmq_mirrored_queues=mirrored)["/etc/rabbitmq/rabbitmq.conf"]["content"]
+    assert f"\nnet_ticktime = {seconds}\n" in written
+    assert seconds >= 3 * REJOIN["BROKEN_SECONDS"]
