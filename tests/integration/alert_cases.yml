@@ -451,3 +451,28 @@ the scrapes of an overloaded model server and Neo4j primary time out:
     sutazai_neo4j_holds_lock{host="a"}: 1 then gone
     sutazai_neo4j_holds_lock{host="b"}: 0
   silent: [NoModelServer, Neo4jHasNoPrimary, ComponentDown]
+a worker is stopped:
+  fires: [UnitStopped]
+  series:
+    'node_systemd_unit_state{host="a",name="celery-worker@x.service",state="active"}': 1 then 0
+    'node_systemd_unit_state{host="a",name="celery-worker@x.service",state="inactive"}': 0 then 1
+a resolver that the host never used is inactive:
+  silent: [UnitStopped]
+  series:
+    'node_systemd_unit_state{host="a",name="systemd-resolved.service",state="active"}': 0
+    'node_systemd_unit_state{host="a",name="systemd-resolved.service",state="inactive"}': 1
+a watchdog restarts PgBouncer:
+  fires: [UnitRestarted]
+  fixed_time: true
+  series:
+    'node_systemd_service_restart_total{host="a",name="pgbouncer.service"}': 0 then 1
+keepalived hangs on one load balancer:
+  fires: [LoadBalancerCannotTakeOver]
+  series:
+    'haproxy_server_status{host="a",proxy="check-successors",server="b",state="UP"}': 1 then 0
+    'haproxy_server_status{host="b",proxy="check-successors",server="a",state="UP"}': 1
+the load balancers have no virtual address:
+  silent: [LoadBalancerCannotTakeOver]
+  series:
+    'haproxy_server_status{host="a",proxy="check-successors",server="b",state="UP"}': 0
+    'haproxy_server_status{host="b",proxy="check-successors",server="a",state="UP"}': 0

@@ -61,7 +61,8 @@ __exporter_ignored_mounts: ^/(dev|proc|run|sys|var/lib/docker/.+|var/lib/contain
 # host_metrics.py and the role offsite write their metrics to this directory.
 __exporter_text_directory: /var/lib/sutazai-metrics
 # What a timer starts, and daemons that nobody can ask. Each further unit makes this dearer.
-__exporter_watched_units: [".*backup.*", consul-snapshot, patroni-partitions, "pgbackrest.*", "sutazai.*", "celery-worker@.*", keepalived]
+__exporter_watched_units: [".*backup.*", consul-snapshot, patroni-partitions, "pgbackrest.*", "sutazai.*", "celery-worker@.*", keepalived,
+                           consul-dns, systemd-resolved, docker, pgbouncer, rabbitmq-server]
 # The settings file comes last, because the unit can start as soon as that file exists.
 __exporter_files: "{{ __exporter_program.files | default([]) + [__exporter_settings] }}"
 __exporter_settings: {path: "{{ __exporter_program.settings_file }}", content: "{{ __exporter_program.settings }}", group: prometheus, mode: "0640"}

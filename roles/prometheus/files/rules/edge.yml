@@ -42,3 +42,13 @@ groups:
         annotations:
           summary: The ACME certificate of {{ $labels.name }} has expired or expires within 3 days.
           runbook: docs/alerts.md#acmecertificateexpirycritical
+      # Without a virtual IP address, or while a load balancer is down, no load balancer passes this check.
+      - alert: LoadBalancerCannotTakeOver
+        expr: >-
+          max by (host) (label_replace(haproxy_server_status{proxy="check-successors",state="UP"}, "host", "$1", "server", "(.*)")) == 0
+          and on () haproxy_server_status{proxy="check-successors",state="UP"} == 1
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: keepalived on {{ $labels.host }} does not work, or the host has lost its link to another load balancer.
+          runbook: docs/alerts.md#loadbalancercannottakeover

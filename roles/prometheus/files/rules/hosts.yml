@@ -106,6 +106,23 @@ groups:
         annotations:
           summary: The systemd unit {{ $labels.name }} on {{ $labels.host }} has failed.
           runbook: docs/alerts.md#unitfailed
+      # These units have no metrics and no Consul check. systemd unloads a disabled unit, which ends its series.
+      - alert: UnitStopped
+        expr: >-
+          node_systemd_unit_state{state="active",name=~"(celery-worker@.*|keepalived|consul-dns|systemd-resolved|docker|sutazai-registrar).service"} == 0
+          and max_over_time(node_systemd_unit_state{state="active"}[1d]) == 1
+          and on (host, name) node_systemd_unit_state{state="inactive"} == 1
+        labels: {severity: warning}
+        annotations:
+          summary: The systemd unit {{ $labels.name }} on {{ $labels.host }} is stopped.
+          runbook: docs/alerts.md#unitstopped
+      # A watchdog can end a hang of these units before another alert fires.
+      - alert: UnitRestarted
+        expr: increase(node_systemd_service_restart_total{name=~"(celery-worker@.*|pgbouncer|rabbitmq-server|systemd-resolved).service"}[5m]) > 0 <= 3
+        labels: {severity: warning}
+        annotations:
+          summary: The systemd unit {{ $labels.name }} on {{ $labels.host }} was restarted after a crash or a hang.
+          runbook: docs/alerts.md#unitrestarted
       # What systemd starts again never fails for it. A restart by hand isn't counted.
       - alert: UnitKeepsEnding
         expr: increase(node_systemd_service_restart_total[5m]) > 3
