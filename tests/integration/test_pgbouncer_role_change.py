@@ -16,7 +16,8 @@ PROGRAMS = {
     "curl": 'printf "%s\\n" "$@" > "$DIRECTORY/curl-$(ls "$DIRECTORY" | grep -c ^curl-)"; cat >> "$DIRECTORY/headers"',
     # In recovery until asked for the third time.
     "psql": 'case "$*" in *pg_is_in_recovery*) echo >> "$DIRECTORY/asked"; [ $(wc -l < "$DIRECTORY/asked") -ge 3 ] && echo f || echo t;; '
-    '*"SHOW POOLS"*) echo "application|application";; *KILL*) cat "$DIRECTORY/asked" > "$DIRECTORY/killed";; esac',
+    '*"SHOW POOLS"*) echo "application|application";; '
+    '*) grep -qx "KILL .application.; RESUME .application.;" && cat "$DIRECTORY/asked" > "$DIRECTORY/killed";; esac',
     "getent": "echo 192.0.2.9 STREAM",
 }
 

@@ -110,7 +110,7 @@ class Watchdog:
         self.host = host
         self.others = {name: address for name, address in host.members.items() if name != host.name}
         self.counts: dict[str, int] = {}
-        self.reached: set[str] = set()  # while this member was the leader
+        self.yielded: set[str] = set()  # the members whose current link fault has caused a switchover
         self.has_led = False
         self.announced = ""
         self.next_switchover = 0.0
@@ -132,29 +132,37 @@ class Watchdog:
         instances = host.consul(f"health/service/{host.service}?passing")
         leaders = [each["Node"]["Address"] for each in instances or () if each["Service"]["ID"] == host.service]
         follows = leaders and host.members[host.name] not in leaders and not self.has_led
-        status = False if follows else host.patroni(LOCAL, "/primary")
+        status: Any = False if follows else host.patroni(LOCAL, "/primary")
         self.announce(isinstance(instances, list) and not leaders and not status)
+        self.yielded = {name for name in self.yielded if host.pooler(self.others[name]) == UNREACHABLE}
         if status:
             self.has_led = True
             self.lead(pooler, status)
-        elif status is False or (self.has_led and self.first_with("/primary", self.others)):
-            if status is None:
-                print("Disconnecting the clients, because Patroni does not respond and another member is the leader")
-                host.disconnect_clients()
-            self.has_led, self.reached = False, set()
+        elif self.has_led and host.patroni(LOCAL, "/replica"):
+            self.has_led = False  # Patroni's callback has disconnected the clients
+        elif self.has_led and self.has_successor():
+            # Until then, PgBouncer presents a hung or stopping PostgreSQL as the leader.
+            print("Disconnecting the clients, because another member is the leader")
+            host.disconnect_clients()
+            self.has_led = False
+
+    def has_successor(self) -> bool:
+        """Any reachable member's view counts, because the link to the new leader may be the broken one."""
+        views = (self.host.patroni(address, "/cluster") or {} for address in self.others.values())
+        members = (member for view in views for member in view.get("members", ()))
+        return any(member["role"] == "leader" and member["name"] in self.others for member in members)
 
     def first_with(self, path: str, names: Iterable[str]) -> str:
         usable = (name for name in names if self.host.pooler(self.others[name]) == WORKS)
         return next((name for name in usable if self.host.patroni(self.others[name], path)), "")
 
     def lead(self, pooler: str, status: dict[str, Any]) -> None:
-        """A link counts only if it broke under this leader. Otherwise two members that both lack a link would alternate forever."""
+        """A broken link counts only once. Otherwise two members that both lack a link would alternate forever."""
         lost = {name for name, address in self.others.items() if self.host.pooler(address) == UNREACHABLE}
-        self.reached |= self.others.keys() - lost
         # Gossip also probes through third hosts, so a member behind a broken link stays alive.
-        gossip = self.host.consul("agent/members") if lost & self.reached else None
+        gossip = self.host.consul("agent/members") if lost - self.yielded else None
         alive = {each["Addr"] for each in gossip or () if each["Status"] == ALIVE}
-        cut = sorted(name for name in lost & self.reached if self.others[name] in alive)
+        cut = sorted(name for name in lost - self.yielded if self.others[name] in alive)
         faults = {"pooler": pooler == STOPPED and "PgBouncer is stopped", "link": cut and f"{cut[0]} is unreachable"}
         reasons = [reason for fault, reason in faults.items() if self.lasts(fault, reason)]
         if not reasons or status.get("pause") or time.monotonic() < self.next_switchover:
@@ -166,6 +174,8 @@ class Watchdog:
             print(f"Switching over to {candidate}, because {reasons[0]}")
             self.host.switch_over(candidate)
             if not self.host.patroni(LOCAL, "/primary"):
+                self.yielded.update(cut)
+                self.counts.clear()
                 self.next_switchover = time.monotonic() + SWITCHOVER_PAUSE_SECONDS
 
     def announce(self, is_missing: bool) -> None:

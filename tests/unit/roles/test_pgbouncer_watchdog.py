@@ -18,6 +18,7 @@ class Cluster:
         self.members = {name: name for name in "abc"}
         self.poolers, self.actions, self.remote = {}, [], None
         self.leader, self.synchronous, self.alive, self.silent = "a", "b", "abc", ""
+        self.stopping = ""
         self.paused = self.busy = False
         self.watchdog = Watchdog(self)
 
@@ -33,6 +34,10 @@ class Cluster:
     def patroni(self, address, path):
         if (name := address.replace(LOCAL, "a")) in self.silent:
             return None
+        if path == "/cluster":
+            return {"members": [{"name": self.leader, "role": "leader"}]}
+        if name == self.stopping:
+            return False
         states = {each: "sync" if each == self.synchronous else "async" for each in "bc"}
         replication = [{"application_name": each, "sync_state": state} for each, state in states.items()]
         return (name == self.leader) == (path == "/primary") and {"pause": self.paused, "replication": replication}
@@ -71,6 +76,7 @@ FAULTS = {
     "broken link to the synchronous replica": ({"poolers": {"b": UNREACHABLE}}, []),
     "dead replica": ({"poolers": {"c": UNREACHABLE}, "alive": "ab"}, []),
     "slow Patroni": ({"silent": "a"}, []),
+    "slow shutdown behind a broken link": ({"stopping": "a", "silent": "b", "leader": "b"}, ["disconnect"]),
     "hung Patroni after the failover": ({"silent": "a", "leader": "b"}, ["disconnect"]),
 }
 
@@ -82,11 +88,14 @@ def test_the_leader_acts_only_on_a_lasting_fault_of_its_own(fault, actions):
     assert cluster.after(**fault) == actions
 
 
-def test_a_link_that_was_broken_before_the_promotion_causes_no_switchover():
+def test_each_failure_of_a_link_causes_one_switchover(monkeypatch):
+    monkeypatch.setattr(f"{Host.__module__}.SWITCHOVER_PAUSE_SECONDS", 0)
     cluster = Cluster()
-    cluster.after()
-    cluster.after(leader="b", poolers={"c": UNREACHABLE})
-    assert cluster.after(leader="a") == []
+    cluster.after(leader="c", poolers={"c": UNREACHABLE})
+    assert cluster.after(leader="a") == ["switch to b"]
+    assert cluster.after(leader="a") == ["switch to b"]
+    cluster.after(poolers={})
+    assert cluster.after(poolers={"c": UNREACHABLE}) == ["switch to b"] * 2
 
 
 @pytest.mark.parametrize("end", [{"alive": "abc"}, {"leader": "c"}, {"leader": ""}])
