@@ -1,4 +1,4 @@
-"""Measure budgets, cancellation, and streams during kills.
+"""Measure budgets, cancellation, overload, and streams during kills.
 
 Needs the three-host lab. Rows that you do not name keep their results.
 """
@@ -14,10 +14,17 @@ from benchmarks.common.model_rows import Row, run_rows
 from benchmarks.common.report import LOGS, paragraphs, table
 from benchmarks.model_control.budget import REFUSED, budget
 from benchmarks.model_control.cancel import cancel
+from benchmarks.model_control.overload import overload
 from benchmarks.model_control.streams import DIFFERENT, SHORT, real_streams, streams
 
 RESULTS = LOGS / "model_control"
-ROWS: dict[str, Row] = {"budget": budget, "cancel": cancel, "streams": streams, "real-streams": real_streams}
+ROWS: dict[str, Row] = {
+    "budget": budget,
+    "cancel": cancel,
+    "overload": overload,
+    "streams": streams,
+    "real-streams": real_streams,
+}
 MODELS = {"streams": "stub", "real-streams": "SmolLM2-135M"}
 
 
@@ -66,6 +73,7 @@ def page(runs: dict[str, Any]) -> str:
     return paragraphs(
         budget_table(runs["budget"]) if "budget" in runs else "",
         cancel_table(runs["cancel"]) if "cancel" in runs else "",
+        table(["Overload", "Result"], [list(row) for row in runs.get("overload", {}).items()]),
         streams_tables(runs),
     )
 

@@ -58,7 +58,7 @@ TABLE = (
         "tests/integration",
         """
         acme_certificates alert_rules application_builds application_company autoscaler_role bundle_* celery_role drain_host drift_and_export envoy_* fabio_role
-        failover_fault gateway_envoy haproxy_role host_patterns installed_collection kong_* mesh_outlier monitoring_roles
+        failover_fault failover_platform gateway_envoy haproxy_role host_patterns installed_collection kong_* mesh_outlier monitoring_roles
         new_inventory_playbook pki_authority preflight_downloads preflight_playbook probe python_environment rebuild_playbook registry retire rolling_*
         rotate_broker_password rotate_secrets rotate_tokens scale_* status status_queries tags upgrade_modules verify_*
         virtual_address warm_workers wrong_input
@@ -93,6 +93,7 @@ TABLE = (
         """
         admission anthropic agent_balancing agent_process agent_queue chat decision model_clients partition_worker processes public_modules
         rabbitmq redis_copier registrar request_properties result_budget sentinel slow_requests tasks_broker tracing usage_control wheel
+        broker_failover:celery_worker heartbeat:_process_
         """,
     ),
 )

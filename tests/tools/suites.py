@@ -151,6 +151,12 @@ SUITES = {
         THREE_HOSTS,
         lambda: named_files("slow_requests"),
     ),
+    "partial-failures": Suite(
+        "Three hosts with a stub model: broken links, isolated and frozen hosts, stopped and frozen units, and 30 seeded faults",
+        (*PLATFORM, "runtime/tests/slow_model.py"),
+        THREE_HOSTS,
+        lambda: named_files("partial_failures"),
+    ),
     "application-models": Suite(
         "Three hosts: an application's Ollama client with a budget, the stop switch, frozen models and a killed host",
         (*PLATFORM, "runtime/tests/slow_model.py"),
