@@ -18,7 +18,12 @@ releases:
         - The agents serve Anthropic's Messages API at ``/v1/messages``.
         - Applications' requests to Ollama go through the agents, with aliases, budgets, metrics and the stop switch.
         - Each model has its own queue, hosts and optional fallback. With ``celery_models``, a model can also have its own server.
+        - Workers, agents, load balancers and the PostgreSQL leader give up their roles while only their peers can work.
+        - The playbook ``failover_test`` tests the whole platform, with broken links, frozen hosts or units, and seeded schedules.
       minor_changes:
+        - DNS for ``.consul`` and Fabio use another Consul server while the local agent is down or knows no leader.
+        - Clients leave a hung RabbitMQ node or model server. Watchdogs restart a hung worker, RabbitMQ node or PgBouncer.
+        - The alerts ``UnitStopped``, ``UnitRestarted`` and ``LoadBalancerCannotTakeOver`` are new.
         - Reasoning and tool arguments are streamed in order. Tool namespaces, ``top_k``, ``min_p``, ``repetition_penalty`` and ``chat_template_kwargs`` work.
         - Ollama's health check loads no model, and a watchdog kills its hung processes. A model can be as large as the RAM and GPU memory together allow.
         - A request can have 10 MiB, which fits photos and large batches of embeddings.
@@ -54,6 +59,9 @@ releases:
         - The migration's PostgreSQL subscriptions verify the other server.
         - A node that ``scale`` removes no longer keeps the applications' store passwords and mounted files.
       bugfixes:
+        - RabbitMQ keeps its majority if the link between two nodes breaks. ``rabbitmq_net_tick_seconds`` is 15 without mirrored queues.
+        - An idle Celery worker no longer uses a CPU core after a failed reconnection.
+        - A request to Chroma is repeated if it overlaps a deletion.
         - A chat fails if an OpenAI-compatible server ignores a required tool call, instead of returning text.
         - Without ``any_errors_fatal`` in ``ansible.cfg``, ``failover_test`` injected its fault although the cluster had failed the health check.
         - Redis keeps the writes of transactions and scripts when it loads its AOF. Before, a restart of all its hosts lost the recent ones.

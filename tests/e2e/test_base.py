@@ -10,7 +10,7 @@ from tests.e2e.conftest import RABBITMQ_PORTS
 EXPOSED = {
     "sshd": {22},
     "systemd-resolve": {5355},  # LLMNR, which Debian enables and the firewall blocks
-    "consul": {8300, 8301, 8501, 8503},
+    "consul": {8300, 8301, 8501, 8503, 8600},
     "beam.smp": RABBITMQ_PORTS,
     "epmd": {4369},
     "redis-server": {6379, 16379},

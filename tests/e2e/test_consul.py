@@ -26,10 +26,10 @@ def test_the_agent_runs_and_starts_with_the_host(node):
     assert service.is_enabled
 
 
-def test_plain_ports_are_on_loopback_only(node):
-    assert {8500, 8502, 8600} <= node.loopback("consul")
+def test_plain_ports_are_on_loopback_only_except_the_servers_dns(node):
     server = "consul_servers" in node.groups
-    assert node.exposed("consul") == {8301, 8501, 8503} | ({8300} if server else set())
+    assert {8500, 8502} | (set() if server else {8600}) <= node.loopback("consul")
+    assert node.exposed("consul") == {8301, 8501, 8503} | ({8300, 8600} if server else set())
 
 
 def test_https_shows_a_certificate_that_verifies(node):

@@ -131,6 +131,7 @@ def start_fabio(directory: Path, stack: contextlib.ExitStack, applications: list
         fabio_port=port,
         fabio_ui_port=ui_port,
         fabio_consul_port=consul_port,
+        fabio_consul_servers=[],
         fabio_relay_port=relay_port,
         fabio_tls_enabled=False,
         __fabio_relay_script_file=str(ROLES / "fabio/files/applications.lua"),

@@ -72,6 +72,7 @@ def chain(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Chain]:
             applications=APPLICATIONS,
             fabio_ui_port=serve(stack, lambda _target, _head: response(instances)),
             fabio_consul_port=consul_port,
+            fabio_consul_servers=[],
             fabio_relay_port=relay_port,
             fabio_connect_timeout_seconds=30,
             __fabio_relay_script_file=str(ROLES / "fabio/files/applications.lua"),

@@ -59,7 +59,10 @@ def best(addresses: Sequence[str], state: Callable[[str], int]) -> str:
 def forward_to(address: str, servers_file: str) -> None:
     """Configures dnsmasq, or systemd-resolved if there is no file."""
     if servers_file:
-        Path(servers_file).write_text(f"server=/consul/{address}#{DNS_PORT}\n", encoding="utf-8")
+        file, line = Path(servers_file), f"server=/consul/{address}#{DNS_PORT}\n"
+        if file.read_text(encoding="utf-8") == line:
+            return  # the signal would end a dnsmasq that is still starting
+        file.write_text(line, encoding="utf-8")
         command = ["systemctl", "kill", "--signal=HUP", "consul-dns"]
     else:
         command = ["resolvectl", "dns", "consul-dns", f"{f'[{address}]' if ':' in address else address}:{DNS_PORT}"]

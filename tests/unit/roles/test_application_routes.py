@@ -113,7 +113,7 @@ def test_the_registrar_may_register_the_prefix_only_with_applications(listed: li
 
 @pytest.mark.parametrize("listed", [[], [SHOP, ABSENT]])
 def test_fabio_has_a_relay_only_with_applications(listed: list[dict[str, Any]]) -> None:
-    role = Role("fabio", INVENTORY, applications=listed)
+    role = Role("fabio", INVENTORY, applications=listed, fabio_consul_servers=[])
     settings = role.value("__fabio_consul_settings")
     assert ("frontend applications" in settings, "maxconn 100" in settings) == (bool(listed), not listed)
     expected = ["route add applications-relay */apps/shop/ http://127.0.0.1:9996/"] if listed else []

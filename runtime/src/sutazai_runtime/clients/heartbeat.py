@@ -50,7 +50,7 @@ class Heartbeat:
                 self._resting.clear()
                 self.step(changed)
                 self._resting.set()
-                time.sleep(RETRY_SECONDS if self._has_failed else INTERVAL_SECONDS)
+                time.sleep(RETRY_SECONDS if self._has_failed and not self.reason else INTERVAL_SECONDS)
 
         # A child would inherit the locks of OpenSSL and the resolver. A longer step waits for the network, and holds none.
         os.register_at_fork(before=lambda: self._resting.wait(0.5), after_in_child=self._forked)
@@ -89,9 +89,10 @@ class Heartbeat:
                 client.execute_command(*command, target_nodes=client.get_primaries()[0])
         # The cluster client also raises errors that are no RedisError, and none may end the thread.
         except Exception as error:
-            with contextlib.suppress(Exception):
-                self._client.close()
-            self._client = None
+            if not isinstance(self._client, SentinelClient):  # only that client finds a new master without retries
+                with contextlib.suppress(Exception):
+                    self._client.close()
+                self._client = None
             return f"cannot use Redis: {error}"
         return ""
 
