@@ -466,6 +466,10 @@ a watchdog restarts PgBouncer:
   fixed_time: true
   series:
     'node_systemd_service_restart_total{host="a",name="pgbouncer.service"}': 0 then 1
+PgBouncer was restarted long ago:
+  silent: [UnitRestarted]
+  series:
+    'node_systemd_service_restart_total{host="a",name="pgbouncer.service"}': 1
 keepalived hangs on one load balancer:
   fires: [LoadBalancerCannotTakeOver]
   series:

@@ -43,8 +43,8 @@ class Balancer:
     def command(self, text):
         with socket.socket(socket.AF_UNIX) as admin:
             admin.connect(str(self.directory / "admin"))
-            admin.sendall(f"{text}\n".encode())
-            admin.makefile().read()
+            admin.sendall(f"experimental-mode on; {text}\n".encode())
+            assert not admin.makefile().read().strip()
 
     def status(self, path, **headers):
         connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=60)
@@ -84,7 +84,7 @@ def test_only_a_lasting_fault_of_this_host_releases_the_address(balancer, down, 
     servers = [f"{backend}/{name}" for backend, names in down.items() for name in names]
     balancer.command(";".join(f"disable server {server}" for server in servers))
     assert balancer.status("/health") == 200
-    balancer.command("set var proc.problem_since date(-10)")
+    balancer.command("set var proc.problem_since int(1)")
     assert balancer.status("/health") == status
     balancer.command(";".join(f"enable server {server}" for server in servers))
     assert balancer.status("/health") == 200
@@ -97,7 +97,7 @@ def test_a_successor_needs_keepalived_and_all_links(balancer):
 
     assert balancer.status("/successor") == 404
     assert any(is_successor() for _ in range(5))
-    balancer.command("set var proc.keepalived_at date(-10)")
+    balancer.command("set var proc.keepalived_at int(1)")
     assert balancer.status("/successor") == 404
     balancer.command(f"disable server {LINKS}/b")
     assert not is_successor()

@@ -109,7 +109,8 @@ groups:
       # These units have no metrics of their own. systemd unloads a disabled unit, which ends its series.
       - alert: UnitStopped
         expr: >-
-          node_systemd_unit_state{state="active",name=~"(celery-worker@.*|keepalived|consul-dns|systemd-resolved|docker|pgbouncer|sutazai-registrar).service"} == 0
+          node_systemd_unit_state{state="active",
+          name=~"(celery-worker@.*|keepalived|consul-dns|systemd-resolved|docker|pgbouncer|sutazai-registrar).service"} == 0
           and max_over_time(node_systemd_unit_state{state="active"}[1d]) == 1
           and on (host, name) node_systemd_unit_state{state="inactive"} == 1
         labels: {severity: warning}
