@@ -24,6 +24,20 @@
   delegate_to: "{{ __failover_step.host | default(inventory_hostname) }}"
   when: __failover_step.power_on is defined
 
+# A node that was frozen passes its Consul check until it is restarted to rejoin.
+- name: Wait until RabbitMQ has all nodes and no partition
+  ansible.builtin.command:
+    argv: [rabbitmqctl, --quiet, --timeout, "30", cluster_status, --formatter, json]
+  delegate_to: "{{ groups['rabbitmq'] | default([]) | first | default(inventory_hostname) }}"
+  register: __failover_brokers
+  until: >-
+    __failover_brokers.rc == 0 and (__failover_brokers.stdout | from_json).partitions | length == 0
+    and (__failover_brokers.stdout | from_json).running_nodes | length >= groups['rabbitmq'] | length
+  retries: "{{ failover_recovery_timeout_seconds | int // 5 }}"
+  delay: 5
+  changed_when: false # reads only
+  when: groups['rabbitmq'] | default([]) | length > 1
+
 # Requests also succeed while one member is down.
 - name: Wait until Consul lists all members as healthy
   sutazai.platform.failover_members_info:
