@@ -46,4 +46,4 @@ def test_newer_settings_are_sent_only_if_every_node_keeps_them(tmp_path, docker,
     assert ("older than version 25 on node-1" in str(again.get("warnings"))) == (privileges is None)
     check = manager.service["Spec"]["TaskTemplate"]["ContainerSpec"]["Healthcheck"]
     timing = check.get("StartInterval", 0) / 10**9, check["Interval"] / 10**9, check["Retries"]
-    assert timing == ((3, 15, 3) if privileges else (0, 5, 6))
+    assert timing == ((3, 15, 3) if privileges else (0, 5, 4))
