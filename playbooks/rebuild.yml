@@ -35,6 +35,7 @@
 
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
+  vars: {__guard_recovery: true}
 
 - name: Check the inventory and the hosts
   ansible.builtin.import_playbook: preflight.yml

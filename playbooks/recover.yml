@@ -28,6 +28,7 @@
 
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
+  vars: {__guard_recovery: true, __guard_only_reads: "{{ recover_confirm is undefined }}"}
 
 - name: Check the inventory before the recovery
   ansible.builtin.import_playbook: preflight.yml

@@ -10,6 +10,7 @@
   ansible.builtin.import_playbook: parts/offsite/validate.yml
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
+  vars: {__guard_recovery: true}
 
 # No store is stopped or changed until the backups of all stores are downloaded and valid.
 - name: Download the backups

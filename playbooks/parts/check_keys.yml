@@ -1,5 +1,8 @@
 ---
-# Stops the run if the controller lacks a key that the hosts use. Import it before a playbook's first change.
+# Stops the run if the controller lacks a key that the hosts use, another run has the lock, or the inventory is older than the applied one.
+# Import it before a playbook's first change. Only a run's first import has an effect.
+#   __guard_recovery    true for a disaster recovery, which neither a lock nor an older inventory stops
+#   __guard_only_reads  true if this run will change nothing
 - name: Check the controller's keys
   # No host matches once the check has passed. hostvars is undefined before a run's first play.
   hosts: "{{ [] if (hostvars | default({})).values() | selectattr('__pki_keys.unused', 'defined') | list else 'all' }}"
@@ -17,3 +20,6 @@
         name: sutazai.platform.pki
         tasks_from: check_keys
       vars: {__pki_only_check: true}
+
+    - name: Lock the platform and check the inventory's revision
+      ansible.builtin.include_tasks: tasks/guard.yml

@@ -1,0 +1,163 @@
+"""The guard before every changing playbook, with real ansible-playbook processes and Git. Directories stand in for hosts."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import re
+import signal
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+import yaml
+
+from tests.integration.modules import ROOT, run_ansible
+from tests.integration.waiting import eventually
+
+GUARD = {"ansible.builtin.include_tasks": str(ROOT / "playbooks/parts/tasks/guard.yml")}
+# Notes the run's name, and goes on until the file `hold` is deleted.
+CHANGE = (
+    "echo {{ name_of_run }} >> {{ root }}/changes; while [ -e {{ root }}/hold-{{ name_of_run }} ]; do sleep 0.1; done"
+)
+
+
+class Team:
+    def __init__(self, root: Path) -> None:
+        self.root, self.playbook = root, root / "change.yml"
+        tasks = [GUARD, {"ansible.builtin.raw": "{{ command | default(change) }}", "run_once": True}]
+        play = {"hosts": "all", "gather_facts": False, "any_errors_fatal": True, "tasks": tasks}
+        self.playbook.write_text(yaml.safe_dump([play]))
+        variables = {"ansible_connection": "local", "root": str(root), "change": CHANGE}
+        variables["__guard_root"] = "{{ root }}/hosts/{{ item }}"
+        (root / "ann/prod").mkdir(parents=True)
+        hosts = {"consul_servers": {"hosts": dict.fromkeys("abc"), "vars": variables}}
+        (root / "ann/prod/hosts.yml").write_text(yaml.safe_dump(hosts))
+        self.git("ann", "init", "--initial-branch=main")
+        self.commit("ann")
+
+    def git(self, clone: str, *arguments: str) -> None:
+        command = ["git", "-c", "user.name=Test", "-c", "user.email=test@example.com", *arguments]
+        subprocess.run(command, cwd=self.root / clone, check=True, capture_output=True)
+
+    def commit(self, clone: str, keys: str = "leaked") -> None:
+        self.set_keys(clone, keys)
+        self.git(clone, "add", ".")
+        self.git(clone, "commit", "-m", keys)
+
+    def set_keys(self, clone: str, keys: str) -> None:
+        (self.root / clone / "prod/group_vars").mkdir(exist_ok=True)
+        (self.root / clone / "prod/group_vars/all.yml").write_text(f"keys: {keys}\n")
+
+    def arguments(self, clone: str, *options: str) -> list[str]:
+        return [f"-i{self.root / clone}/prod", f"-ename_of_run={clone}", *options, str(self.playbook)]
+
+    def run(self, clone: str, *options: str) -> str:
+        """The error, or "" if the run succeeded. A refused run must change nothing."""
+        before = self.changes()
+        done = run_ansible("ansible-playbook", *self.arguments(clone, *options))
+        self.output = " ".join((done.stdout + done.stderr).split())
+        assert not done.returncode or self.changes() == before, self.output
+        return self.output if done.returncode else ""
+
+    def changes(self) -> list[str]:
+        return (self.root / "changes").read_text().split() if (self.root / "changes").exists() else []
+
+    def locks(self) -> list[Path]:
+        return list(self.root.glob("hosts/*/run/sutazai-runs/*"))
+
+    @contextlib.contextmanager
+    def running(self, clone: str, *options: str):
+        (hold := self.root / f"hold-{clone}").touch()
+        command = [Path(sys.executable).with_name("ansible-playbook"), *self.arguments(clone, *options)]
+        environment = {**os.environ, "PLATFORM_FAILURE_BUNDLE": "0"}
+        with (self.root / f"{clone}.log").open("a") as log:
+            process = subprocess.Popen(
+                command, cwd=ROOT, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log
+            )
+        try:
+            yield process
+        finally:
+            hold.unlink()
+            process.wait()
+
+
+@pytest.fixture
+def team(tmp_path: Path) -> Team:
+    made = Team(tmp_path)
+    made.git(".", "clone", "ann", "bob")
+    return made
+
+
+def test_one_of_two_simultaneous_runs_is_refused_with_the_holders_name(team: Team) -> None:
+    with team.running("ann") as ann, team.running("bob") as bob:
+        eventually(lambda: ann.poll() or bob.poll(), seconds=120)
+        (winner,) = team.changes()
+        refusal = " ".join((team.root / ("bob.log" if winner == "ann" else "ann.log")).read_text().split())
+        assert re.search(r"is locked: \S+@\S+ has been running change.yml since", refusal), refusal
+        assert not team.run("bob", "--check", "-eplatform_take_lock=none")
+    assert sorted([ann.returncode, bob.returncode]) == [0, 2]
+    eventually(lambda: not team.locks())
+
+
+def test_an_old_commit_is_refused_unless_the_operator_rolls_back(team: Team) -> None:
+    team.commit("ann", "new")
+    assert not team.run("ann")
+    code = re.findall(r"older than .* lacks the commit .* platform_rollback=([\w-]+)", team.run("bob"))[0]
+    assert not team.run("bob", "--check") and "could restore revoked keys" in team.output
+    assert not team.run("bob", '-e{"__guard_recovery": true}') and "could restore revoked keys" in team.output
+    assert not team.run("bob", f"-eplatform_rollback={code}")
+    assert not team.run("bob")
+    team.commit("ann", "newer")
+    assert not team.run("ann")
+    assert team.run("bob", f"-eplatform_rollback={code}")
+    eventually(lambda: not team.locks())
+
+
+def test_hosts_that_cannot_store_the_lock_stop_no_run(team: Team) -> None:
+    team.commit("ann", "new")
+    (team.root / "hosts").mkdir()
+    (team.root / "hosts/a").touch()
+    assert not team.run("ann") and "a cannot store this run's lock" in team.output
+    (team.root / "hosts/a").unlink()
+    assert "older than" in team.run("bob")
+
+
+def test_a_killed_run_does_not_block_the_next(team: Team) -> None:
+    with team.running("ann") as ann:
+        eventually(team.changes, seconds=120)
+        locks = {path: json.loads(path.read_text()) for path in team.locks()}
+        ann.send_signal(signal.SIGKILL)
+        eventually(lambda: not team.locks())
+    # The locks of a controller that has lost its power.
+    for path, holder in locks.items():
+        path.write_text(json.dumps({**holder, "machine": "another"}))
+        os.utime(path, (path.stat().st_mtime - 50,) * 2)
+    assert not team.run("bob")
+    assert "Waiting for the platform's lock" in team.output
+
+
+@pytest.mark.parametrize("recovery", [True, False], ids=["recovery", "consent"])
+def test_a_run_that_loses_its_lock_stops(team: Team, recovery: bool) -> None:
+    with team.running("ann") as ann:
+        eventually(team.changes, seconds=120)
+        option = (
+            '{"__guard_recovery": true}' if recovery else re.findall(r"platform_take_lock=[\w-]+", team.run("bob"))[0]
+        )
+        assert not team.run("bob", f"-e{option}")
+        assert ann.poll()
+    assert "has lost the platform's lock" in (team.root / "ann.log").read_text()
+
+
+def test_a_second_recovery_is_refused(team: Team) -> None:
+    with team.running("ann", '-e{"__guard_recovery": true}'):
+        eventually(team.changes, seconds=120)
+        assert "is locked" in team.run("bob", '-e{"__guard_recovery": true}')
+
+
+def test_a_run_may_start_another_run(team: Team) -> None:
+    inner = " ".join([str(Path(sys.executable).with_name("ansible-playbook")), *team.arguments("bob")])
+    assert not team.run("ann", "-e" + json.dumps({"command": f"{inner} 2>&1 </dev/null | cat"}))
+    assert team.changes() == ["bob"]

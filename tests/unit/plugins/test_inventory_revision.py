@@ -1,0 +1,126 @@
+"""Which checkouts contain the applied inventory, with real Git repositories."""
+
+from __future__ import annotations
+
+import itertools
+import os
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+from ansible_collections.sutazai.platform.plugins.plugin_utils.inventory_revision import compare
+
+SECONDS = itertools.count(1_700_000_000)
+
+
+class Clone:
+    def __init__(self, path: Path) -> None:
+        self.path = path
+
+    def git(self, *arguments: str) -> None:
+        times = dict.fromkeys(("GIT_AUTHOR_DATE", "GIT_COMMITTER_DATE"), f"{next(SECONDS)} +0000")
+        command = ["git", "-c", "user.name=Test", "-c", "user.email=test@example.com", *arguments]
+        subprocess.run(command, cwd=self.path, env=os.environ | times, check=True, capture_output=True)
+
+    def write(self, text: str, name: str = "prod/keys.yml") -> None:
+        (self.path / name).parent.mkdir(exist_ok=True)
+        (self.path / name).write_text(text)
+
+    def commit(self, text: str, name: str = "prod/keys.yml") -> None:
+        self.write(text, name)
+        self.git("add", ".")
+        self.git("commit", "-m", text)
+
+    def clone(self, name: str, *options: str) -> Clone:
+        self.git("clone", *options, f"file://{self.path}", f"../{name}")
+        return Clone(self.path.parent / name)
+
+    def applied(self) -> dict:
+        return compare([str(self.path / "prod")], {})[0]
+
+    def lacks(self, applied: dict) -> str:
+        return compare(["a,b", str(self.path / "prod")], applied)[1]
+
+
+@pytest.fixture
+def first(tmp_path: Path) -> Clone:
+    (tmp_path / "first").mkdir()
+    made = Clone(tmp_path / "first")
+    made.git("init", "--initial-branch=main")
+    made.commit("leaked")
+    return made
+
+
+def test_only_a_checkout_with_the_applied_commit_passes(first: Clone) -> None:
+    second = first.clone("second")
+    first.commit("new code", "files/api.py")
+    applied = first.applied()
+    second.commit("another branch")
+    assert "Pull or merge" in second.lacks(applied)
+    second.git("pull", "--no-rebase", "--no-edit")
+    assert not second.lacks(applied)
+    first.git("checkout", "HEAD^")
+    assert first.lacks(applied)
+
+
+def test_a_commit_between_a_change_and_its_revert_is_older(first: Clone) -> None:
+    first.commit("temporary key")
+    second = first.clone("second")
+    first.git("revert", "--no-edit", "HEAD")
+    assert second.lacks(first.applied())
+
+
+def test_a_rebased_commit_counts_but_not_its_version_before_an_amendment(first: Clone) -> None:
+    second = first.clone("second")
+    first.commit("other", "README")
+    second.commit("revoked")
+    applied = second.applied()
+    second.git("pull", "--rebase")
+    third = second.clone("third")
+    assert not third.lacks(applied)
+    second.write("both revoked")
+    second.git("commit", "--all", "--amend", "--no-edit")
+    assert third.lacks(second.applied())
+
+
+def test_a_squashed_branch_counts(first: Clone) -> None:
+    first.git("checkout", "-b", "change")
+    first.commit("revoked")
+    applied = first.applied()
+    first.git("checkout", "main")
+    first.git("merge", "--squash", "change")
+    first.git("commit", "-m", "squashed")
+    first.commit("later")
+    assert not first.clone("second", "--single-branch").lacks(applied)
+
+
+@pytest.mark.parametrize("name", ["prod/keys.yml", "prod/ne w ü.yml", "prod/deleted.yml"])
+def test_uncommitted_changes_must_reach_the_other_clones(first: Clone, name: str) -> None:
+    first.commit("consumer", "prod/deleted.yml")
+    second = first.clone("second")
+    first.write("editor", "prod/.keys.yml.swp")
+    first.git("rm", name) if "deleted" in name else first.write("revoked", name)
+    applied = first.applied()
+    assert f"uncommitted changes of {name}." in second.lacks(applied)
+    first.commit("other", "README")
+    first.commit("later", name)
+    assert not first.lacks(applied)
+    second.git("pull")
+    assert not second.lacks(applied)
+
+
+def test_a_shallow_clone_and_a_copy_without_git_get_their_own_remedies(first: Clone) -> None:
+    applied = first.applied()
+    first.commit("later")
+    shallow = first.clone("shallow", "--depth=1")
+    assert "git fetch --unshallow" in shallow.lacks(applied)
+    assert not shallow.lacks(first.applied())
+    shutil.rmtree(shallow.path / ".git")
+    assert "Run the playbook in a clone" in shallow.lacks(applied)
+    assert not shallow.lacks({})
+
+
+def test_an_inventory_that_git_ignores_has_no_revision(first: Clone) -> None:
+    first.write("hosts", "ignored/hosts.yml")
+    assert compare([str(first.path / "ignored")], {}) == ({}, "")
