@@ -962,4 +962,4 @@ components:
         packages: [restic]
 
 # Helper roles that other roles include. No inventory group selects them.
-included: [artifact, backups, consul_service, failover, guard]
+included: [artifact, backups, consul_service, edge_fence, failover, guard]

@@ -2,9 +2,12 @@
 # Deploys Docker, the Swarm and the agents on the groups swarm_managers and agents. Needs RabbitMQ and Redis. Does nothing if the groups are empty.
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
+  vars: {__skip_down_hosts: true}
 
 - name: Install Docker and form the Swarm
-  hosts: &nodes "{{ groups['swarm_managers'] | default([]) | union(groups['agents'] | default([])) }}"
+  hosts: >-
+    {{ [] if (groups['swarm_managers'] | default([]) + groups['agents'] | default([])) | intersect(groups['platform_down'] | default([]))
+       else ['swarm_managers', 'agents'] | sutazai.platform.existing_groups(groups) }}
   become: true
   gather_facts: "{{ __gather_facts | default(omit) }}"
   roles:
@@ -30,7 +33,7 @@
 
 # What runs with the runtime package has its tag too: a new package restarts it.
 - name: Install the registrar, which registers containers in Consul
-  hosts: *nodes
+  hosts: &nodes "{{ ['swarm_managers', 'agents'] | sutazai.platform.existing_groups(groups) }}"
   become: true
   gather_facts: "{{ __gather_facts | default(omit) }}"
   roles:
@@ -50,6 +53,7 @@
   ansible.builtin.import_playbook: parts/restart/docker.yml
   vars:
     restart_spread: "{{ ansible_run_tags | intersect(['all', 'agents', 'agent']) | length == 0 }}" # otherwise the role agent does it
+  when: __docker_service is defined # not while a node is down
   tags: *swarm
 
 - name: Deploy the agents to the Swarm

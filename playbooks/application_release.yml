@@ -4,6 +4,7 @@
 #   -e service=api,worker  only these services, and the jobs that they wait for
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
+  vars: {__skip_down_hosts: true}
 
 - name: Release an application
   hosts: "{{ ['swarm_managers', 'agents'] | sutazai.platform.existing_groups(groups) }}"

@@ -3,6 +3,7 @@
 #   -e application=shop  the application
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
+  vars: {__skip_down_hosts: true}
 
 - name: Roll back an application's last release
   hosts: "{{ 'swarm_managers' | sutazai.platform.existing_groups(groups) }}"
@@ -34,6 +35,7 @@
       sutazai.platform.application_services:
         name: "{{ application }}"
         state: previous
+        down: "{{ groups['platform_down'] | default([]) | map('extract', hostvars, 'platform_address') }}"
         wait_seconds: "{{ applications_deploy_seconds | default(omit) }}"
         parallel_services: "{{ applications_parallel_services | default(omit) }}"
       when: inventory_hostname == __rollback_manager

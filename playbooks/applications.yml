@@ -14,6 +14,7 @@
 
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
+  vars: {__skip_down_hosts: true}
 
 - name: Deploy the applications' stores
   ansible.builtin.import_playbook: parts/applications/stores.yml

@@ -2,9 +2,10 @@
 # Prepares every host: base packages, system settings, name resolution and a certificate from the platform CA.
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
+  vars: {__skip_down_hosts: true}
 
 - name: Prepare every host
-  hosts: all
+  hosts: "{{ 'all' | sutazai.platform.existing_groups(groups) }}"
   become: true
   gather_subset: [min, network, hardware, virtual]
   roles:
@@ -27,7 +28,7 @@
 
 # Also only with a tag: in a whole run, memory.yml restarts these nodes.
 - name: Load renewed certificates in Qdrant
-  hosts: "{{ groups['qdrant'] | default([]) }}"
+  hosts: "{{ 'qdrant' | sutazai.platform.existing_groups(groups) }}"
   become: true
   gather_facts: false
   serial: 1

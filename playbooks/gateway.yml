@@ -3,9 +3,22 @@
 # is set, their virtual IP. Both groups are optional. Gateways are updated one at a time, so that the others keep serving requests.
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
+  vars: {__skip_down_hosts: true}
+
+- name: Keep the edge hosts that are down from returning with old keys
+  hosts: &edge "{{ ['gateways', 'load_balancers'] | sutazai.platform.existing_groups(groups) if groups['consul_servers'] | default([]) else [] }}"
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  tags: &edge_tags [gateway, gateways, kong, envoy_gateway, load_balancers, haproxy]
+  tasks:
+    - name: Mark the edge hosts that are down
+      ansible.builtin.include_role:
+        name: sutazai.platform.edge_fence
+        tasks_from: mark
 
 - name: Install and configure the gateways, one host at a time
-  hosts: "{{ groups['gateways'] | default([]) }}"
+  hosts: "{{ 'gateways' | sutazai.platform.existing_groups(groups) }}"
   become: true
   gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]
@@ -23,16 +36,18 @@
         __gateway_service: "{{ lookup('ansible.builtin.vars', '__' ~ __gateway_engine ~ '_service') }}"
   vars:
     __gateway_engine: "{{ gateway_engine | default('kong') }}"
+    __edge_fence_enabled: &fenced "{{ groups['consul_servers'] | default([]) | length > 0 }}"
 
 - name: Restart the reconfigured gateways and verify all gateways
   ansible.builtin.import_playbook: parts/restart/gateway.yml
   tags: *gateways
 
 - name: Install and configure the load balancers
-  hosts: "{{ groups['load_balancers'] | default([]) }}"
+  hosts: "{{ 'load_balancers' | sutazai.platform.existing_groups(groups) }}"
   become: true
   gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]
+  vars: {__edge_fence_enabled: *fenced}
   roles:
     - role: sutazai.platform.haproxy
       tags: [gateway, load_balancers, haproxy]
@@ -59,9 +74,21 @@
     restart_haproxy: "{{ (__haproxy_service | default({})).restart_needed | default(false) }}"
   tags: [gateway, load_balancers]
 
+- name: Release the updated edge hosts
+  hosts: *edge
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  tags: *edge_tags
+  tasks:
+    - name: Remove the marks of the updated edge hosts
+      ansible.builtin.include_role:
+        name: sutazai.platform.edge_fence
+        tasks_from: release
+
 # Last, because the CA connects to the virtual IP address.
 - name: Order the load balancers' ACME certificates
-  hosts: "{{ groups['load_balancers'] | default([]) }}"
+  hosts: "{{ 'load_balancers' | sutazai.platform.existing_groups(groups) }}"
   become: true
   gather_facts: false
   tags: [gateway, load_balancers, haproxy]

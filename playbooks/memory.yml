@@ -9,10 +9,10 @@
 
 - name: Deploy Qdrant
   ansible.builtin.import_playbook: parts/converge.yml
-  vars: {converge_role: qdrant, converge_layer: memory, converge_group: qdrant}
+  vars: {converge_role: qdrant, converge_layer: memory, converge_group: qdrant, converge_cluster: qdrant}
 
 - name: Remove Neo4j from the hosts in neo4j_removed
-  hosts: "{{ groups['neo4j_removed'] | default([]) | difference(groups['neo4j'] | default([])) }}"
+  hosts: "{{ groups['neo4j_removed'] | default([]) | difference(groups['neo4j'] | default([])) | sutazai.platform.existing_groups(groups) }}"
   become: true
   gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]
@@ -25,4 +25,4 @@
 
 - name: Deploy Neo4j
   ansible.builtin.import_playbook: parts/converge.yml
-  vars: {converge_role: neo4j, converge_layer: memory, converge_group: neo4j}
+  vars: {converge_role: neo4j, converge_layer: memory, converge_group: neo4j, converge_cluster: neo4j}

@@ -3,9 +3,10 @@
 # (group logs) and tracing (group tracing). Every group is optional. The exporters come first, so that Prometheus raises no alert about them.
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
+  vars: {__skip_down_hosts: true}
 
 - name: Install the node exporter on every host
-  hosts: "{{ groups['all'] if groups['monitoring'] | default([]) else [] }}"
+  hosts: "{{ 'all' | sutazai.platform.existing_groups(groups) if groups['monitoring'] | default([]) else [] }}"
   become: true
   gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]
@@ -14,7 +15,7 @@
       tags: [observability, monitoring, exporter]
 
 - name: Install the PostgreSQL exporter
-  hosts: "{{ groups['postgresql'] | default([]) if groups['monitoring'] | default([]) else [] }}"
+  hosts: "{{ 'postgresql' | sutazai.platform.existing_groups(groups) if groups['monitoring'] | default([]) else [] }}"
   become: true
   gather_facts: false
   roles:
@@ -27,7 +28,7 @@
       tags: [observability, monitoring, exporter]
 
 - name: Install Alertmanager and Prometheus
-  hosts: "{{ groups['monitoring'] | default([]) }}"
+  hosts: "{{ 'monitoring' | sutazai.platform.existing_groups(groups) }}"
   become: true
   gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]
@@ -61,7 +62,7 @@
   vars: {converge_role: grafana, converge_layer: observability, converge_group: grafana, converge_restart: false}
 
 - name: Install VictoriaLogs
-  hosts: "{{ groups['logs'] | default([]) }}"
+  hosts: "{{ 'logs' | sutazai.platform.existing_groups(groups) }}"
   become: true
   gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]
@@ -75,7 +76,7 @@
   tags: [observability, logs, victorialogs]
 
 - name: Install the log shipper on every host
-  hosts: "{{ groups['all'] if groups['logs'] | default([]) else [] }}"
+  hosts: "{{ 'all' | sutazai.platform.existing_groups(groups) if groups['logs'] | default([]) else [] }}"
   become: true
   gather_facts: false
   roles:
@@ -89,7 +90,7 @@
 
 # Jaeger comes first, because the collector exports traces to it.
 - name: Install Jaeger and the OpenTelemetry Collector
-  hosts: "{{ groups['tracing'] | default([]) }}"
+  hosts: "{{ 'tracing' | sutazai.platform.existing_groups(groups) }}"
   become: true
   gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]

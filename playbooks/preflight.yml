@@ -18,8 +18,11 @@
       run_once: true
       register: __preflight_inventory
 
+- name: Find the hosts that site skips
+  ansible.builtin.import_playbook: parts/find_down_hosts.yml
+
 - name: Check the hosts
-  hosts: "{{ __preflight_hosts | default('all') }}" # scale.yml checks only the new ones
+  hosts: "{{ __preflight_hosts | default('all') | sutazai.platform.existing_groups(groups) }}" # scale.yml checks only the new ones
   gather_facts: false
   become: true
   any_errors_fatal: false # an unreachable host would end the play before it is reported with the others

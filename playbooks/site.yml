@@ -6,6 +6,9 @@
   ansible.builtin.import_playbook: preflight.yml
   vars: &connection
     ansible_pipelining: true # needed to become postgres when the login user is not root
+    __skip_down_hosts: true
+    # A cluster's new settings can need a restart, which must not happen while the cluster lacks a member.
+    __down_groups: "{{ groups['platform_down'] | default([]) | map('extract', hostvars, 'group_names') | flatten }}"
     # base.yml gathers the facts under every tag. Later plays gather them only if some are missing, as with --start-at-task.
     __gather_facts: >-
       {{ omit if hostvars is undefined or ansible_play_hosts_all | map('extract', hostvars) | selectattr('ansible_facts.distribution', 'undefined') | list
@@ -19,15 +22,19 @@
 - name: Deploy Consul
   ansible.builtin.import_playbook: discovery.yml
   vars: *connection
+  when: "'platform_down' not in groups"
 - name: Deploy RabbitMQ
   ansible.builtin.import_playbook: messaging.yml
   vars: *connection
+  when: "'rabbitmq' not in __down_groups"
 - name: Deploy Redis
   ansible.builtin.import_playbook: cache.yml
   vars: *connection
+  when: "'redis' not in __down_groups"
 - name: Deploy PostgreSQL
   ansible.builtin.import_playbook: database.yml
   vars: *connection
+  when: "'postgresql' not in __down_groups and 'backup' not in __down_groups"
 - name: Deploy the gateways and load balancers
   ansible.builtin.import_playbook: gateway.yml
   vars: *connection
@@ -75,3 +82,10 @@
     <<: *connection
     # With --limit, other hosts may not be installed yet.
     __smoke_test_wanted: "{{ platform_smoke_test | default(false) | bool and ansible_limit is not defined }}"
+- name: Repeat the list of the skipped hosts
+  hosts: "{{ 'all' | sutazai.platform.existing_groups(groups) if 'platform_down' in groups else [] }}"
+  gather_facts: false
+  tags: [always]
+  tasks:
+    - name: Name the hosts that the run has skipped
+      ansible.builtin.import_tasks: parts/tasks/name_down_hosts.yml

@@ -1,7 +1,7 @@
 ---
 # Sends one authenticated request to each load balancer address and prints how to connect. site.yml runs it last if platform_smoke_test is true.
 - name: Send a request through the whole platform
-  hosts: "{{ groups['load_balancers'] | default([]) if groups['agents'] | default([]) else [] }}"
+  hosts: "{{ 'load_balancers' | sutazai.platform.existing_groups(groups) if groups['agents'] | default([]) else [] }}"
   become: false
   gather_facts: false
   run_once: true

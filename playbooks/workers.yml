@@ -3,6 +3,7 @@
 # All three also have the tag runtime, because a new runtime package restarts them.
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
+  vars: {__skip_down_hosts: true}
 
 - name: Deploy the workers
   ansible.builtin.import_playbook: parts/workers/celery.yml

@@ -3,10 +3,13 @@
 #   converge_role     the role, and a tag
 #   converge_layer    a second tag: the name of the importing playbook
 #   converge_group    the inventory group. If it is missing or empty, nothing runs
+#   converge_cluster  a group. Nothing runs while one of its hosts is down
 #   converge_restart  false if the role restarts its daemon itself. Otherwise the role registers the result of clustered_service as __<role>_service
 # Don't put tags on the import. They would become play tags, and a run with a tag such as chroma_install would then gather no facts.
 - name: "Install and configure {{ converge_role | default('nothing') }}"
-  hosts: &hosts "{{ groups[converge_group | default('')] | default([]) }}"
+  hosts: &hosts >-
+    {{ [] if groups[converge_cluster | default('')] | default([]) | intersect(groups['platform_down'] | default([]))
+       else [converge_group | default('')] | sutazai.platform.existing_groups(groups) }}
   become: true
   gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]

@@ -10,6 +10,8 @@ from ansible.plugins.action import ActionBase
 
 class ActionModule(ActionBase):
     def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        if self._task.delegate_to in (task_vars or {}).get("groups", {}).get("platform_down", ()):
+            return {"changed": False, "msg": "The host is down."}
         try:
             super().run(tmp, task_vars)
             result: dict[str, Any] = self._execute_module(task_vars=task_vars)

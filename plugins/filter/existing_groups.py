@@ -10,6 +10,7 @@ description:
   - Removes undefined groups from a host pattern, to avoid Ansible's warning about them. The result selects the same
     hosts in the same order.
   - Use the filter for optional groups, and for groups that C(group_by) may not have created.
+  - If the group C(platform_down) exists, the result excludes its hosts.
 positional: groups
 options:
   _input:
@@ -42,7 +43,9 @@ from collections.abc import Callable, Mapping, Sequence
 def existing_groups(pattern: str | Sequence[str], groups: Mapping[str, Sequence[str]]) -> list[str]:
     names = pattern.split(":") if isinstance(pattern, str) else pattern
     known = {*groups, *groups.get("all", ())}
-    return [name for name in names if name.partition("[")[0] in known]
+    found = [name for name in names if name.partition("[")[0] in known]
+    # An exclusion alone would select all other hosts.
+    return [*found, "!platform_down"] if found and "platform_down" in groups else found
 
 
 class FilterModule:

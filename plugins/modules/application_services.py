@@ -71,6 +71,13 @@ options:
       - An empty list labels no further node. Without this option, the services can run on any node.
     type: list
     elements: str
+  down:
+    description:
+      - Addresses of the nodes that the run skips. If a service or O(setup) changes, these nodes lose their label until O(nodes) lists them again.
+      - A service whose local volume is on such a node is left as it is.
+    type: list
+    elements: str
+    default: []
   wait_seconds:
     description: >-
       Time to wait for a service's next replica after its dependencies are ready, in seconds. The module then rolls an unfinished
@@ -120,6 +127,11 @@ restarted:
   returned: always
   type: list
   elements: str
+skipped_services:
+  description: Names of the Swarm services that were left as they are, because their node is in O(down).
+  returned: always
+  type: list
+  elements: str
 failed_tasks:
   description: ID of one task of each failed service, for M(sutazai.platform.application_tasks_info).
   returned: always
@@ -161,6 +173,7 @@ def main() -> None:
             "endpoint_mode": {"type": "str", "choices": ["auto", "vip", "dnsrr"]},
             "ipvs": {"type": "dict", "default": {}},
             "nodes": {"type": "list", "elements": "str"},
+            "down": {"type": "list", "elements": "str", "default": []},
             "wait_seconds": {"type": "int", "default": 600},
             "parallel_services": {"type": "int", "default": PARALLEL_SERVICES},
         },
@@ -179,6 +192,7 @@ def main() -> None:
         module.check_mode,
         module.warn,
         given["parallel_services"],
+        given["down"],
     )
     try:
         services, others = given["services"] if state == "present" else [], given["other_services"]

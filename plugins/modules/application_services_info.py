@@ -25,6 +25,11 @@ options:
     type: list
     elements: dict
     default: []
+  down:
+    description: Addresses of nodes that are down. A service whose local volume is on such a node is no problem.
+    type: list
+    elements: str
+    default: []
   wait_seconds:
     description: Time to wait until the application is healthy, in seconds.
     type: int
@@ -69,7 +74,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule, redacted
-from ansible_collections.sutazai.platform.plugins.module_utils.swarm import application, pins, spread
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm import application, pins, skipped, spread
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import service as model
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import (
     CONNECTION_ARGUMENTS,
@@ -82,10 +87,16 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm.managed imp
 
 
 def report(
-    name: str, expected: Sequence[str], services: Sequence[Json], tasks: Sequence[Json], nodes: Sequence[Json]
+    name: str,
+    expected: Sequence[str],
+    services: Sequence[Json],
+    tasks: Sequence[Json],
+    nodes: Sequence[Json],
+    down: Sequence[str] = (),
 ) -> dict[str, Any]:
     hostnames = {node["ID"]: pins.hostname(node) for node in nodes}
     tasks_by_service = application.by_service(tasks)
+    stranded = skipped.stranded(application.services_of(name, services), skipped.nodes_at(down, nodes))
     states, problems = {}, []
     for full_name, service in sorted(application.services_of(name, services).items()):
         own, spec = tasks_by_service.get(service["ID"], []), service["Spec"]
@@ -99,7 +110,7 @@ def report(
             "tty": bool(spec["TaskTemplate"]["ContainerSpec"].get("TTY")),
             "nodes": sorted({hostnames.get(task["NodeID"], task["NodeID"]) for task in spread.running(own)}),
         }
-        if now.state != "done":
+        if now.state != "done" and full_name not in stranded:
             count = "" if model.is_job(spec) else f"{now.running} of {now.wanted} tasks are running and up to date"
             reasons = [count, now.message, *model.complaints(own, hostnames, 2)]
             problems.append(redacted(f"{full_name}: {'; '.join(filter(None, reasons))}"))
@@ -118,6 +129,7 @@ def main() -> None:
             **CONNECTION_ARGUMENTS,
             "name": {"type": "str", "required": True},
             "services": {"type": "list", "elements": "dict", "default": []},
+            "down": {"type": "list", "elements": "str", "default": []},
             "wait_seconds": {"type": "int", "default": 0},
         },
         supports_check_mode=True,
@@ -132,7 +144,12 @@ def main() -> None:
             if module.check_mode and no_swarm_yet(engine):
                 module.exit_json(changed=False, **report(given["name"], expected, [], [], []))
             result = report(
-                given["name"], expected, engine.get("/services"), engine.get("/tasks"), engine.get("/nodes")
+                given["name"],
+                expected,
+                engine.get("/services"),
+                engine.get("/tasks"),
+                engine.get("/nodes"),
+                given["down"],
             )
             if result["healthy"] or time.monotonic() >= deadline:
                 module.exit_json(changed=False, **result)

@@ -114,6 +114,7 @@ class Platform:
             "ansible_connection": "local",
             "ansible_python_interpreter": sys.executable,
             "ansible_become": False,
+            "__guard_root": str(directory),
             **variables,
         }
         hosts = {group: {"hosts": dict.fromkeys(names)} for group, names in groups.items()}

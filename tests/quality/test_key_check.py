@@ -10,6 +10,7 @@ from tests.quality.project import CHECKOUT, assert_none, load_yaml
 
 PLAYBOOKS = CHECKOUT / "playbooks"
 CHECK = PLAYBOOKS / "parts/check_keys.yml"
+FIND_DOWN_HOSTS = PLAYBOOKS / "parts/find_down_hosts.yml"
 NAMES = sorted(
     str(path.relative_to(PLAYBOOKS).with_suffix(""))
     for path in PLAYBOOKS.rglob("*.yml")
@@ -50,7 +51,7 @@ def only_reads(task: dict[str, Any]) -> bool:
 def changes_nothing(path: Path, play: dict[str, Any]) -> bool:
     tasks = [task for key in ("pre_tasks", "tasks", "post_tasks") for task in play.get(key, [])]
     validates = bool(tasks) and "roles" not in play and all(map(only_reads, tasks))
-    return validates or path == PLAYBOOKS / "preflight.yml"
+    return validates or path in (PLAYBOOKS / "preflight.yml", FIND_DOWN_HOSTS)
 
 
 def first_change(name: str) -> tuple[Path, dict[str, Any]]:
@@ -71,3 +72,15 @@ def test_every_playbook_checks_the_keys_before_its_first_change() -> None:
 
 def test_no_read_only_playbook_has_a_key_check() -> None:
     assert_none(name for name in READ_ONLY if CHECK in dict(plays(PLAYBOOKS / f"{name}.yml")))
+
+
+def test_every_play_of_a_routine_playbook_leaves_out_the_hosts_that_are_down() -> None:
+    routine = [name for name in NAMES if "__skip_down_hosts" in (PLAYBOOKS / f"{name}.yml").read_text()]
+    assert {"site", "gateway", "application_release"} <= set(routine)
+    assert_none(
+        f"{name}: pass the hosts of '{play['name']}' through the filter existing_groups."
+        for name in routine
+        for path, play in plays(PLAYBOOKS / f"{name}.yml")
+        if "hosts" in play and "existing_groups" not in str(play["hosts"])
+        if path != CHECK and not changes_nothing(path, play)
+    )

@@ -30,6 +30,7 @@ UNCOVERED = {
     **dict.fromkeys(
         ("grafana", "qdrant"), "The lab cannot download its server. `make unit` tests its generated configuration."
     ),
+    "edge_fence": "It needs Consul and the playbook gateway. Run `make test SUITE=team`.",
     "glusterfs": "It needs Debian 13, and its tests change the inventory. Run `make test SUITE=volumes`.",
     "application_backups": "It needs the applications' stores. Run `make test SUITE=application-data`.",
     "offsite": "It needs the stores and a bucket. Run `make lab LAB_BUCKET=1`, then `pytest -sx tests/e2e/offsite.py`.",

@@ -40,7 +40,7 @@ TABLE = (
         redis_sentinel:forms_once redis_sentinel:two_masters haproxy_role:TestWithConsumers pki_authority:another_passphrase
         rotate_secrets:former_tokens_stay rotate_secrets:broker_keeps offsite:expiry_keeps
         migration_vectors:fence_on_another_server migration:one_operator migration:changed_inputs
-        application_backups:missing_mount application_backups:both_credentials
+        application_backups:missing_mount application_backups:both_credentials run_guard:simultaneous run_guard:old_commit
         """,
     ),
     (
@@ -61,7 +61,7 @@ TABLE = (
         failover_fault failover_platform gateway_envoy haproxy_role host_patterns installed_collection kong_* mesh_outlier monitoring_roles
         new_inventory_playbook pki_authority preflight_downloads preflight_playbook probe python_environment rebuild_playbook registry retire rolling_*
         rotate_broker_password rotate_secrets rotate_tokens scale_* status status_queries tags upgrade_modules verify_*
-        virtual_address warm_workers wrong_input
+        run_guard virtual_address warm_workers wrong_input
         """,
     ),
     ("operations", "tests/quality", "add_a_role examples:ansible_takes status_page_lint"),

@@ -163,6 +163,12 @@ SUITES = {
         THREE_HOSTS,
         lambda: named_files("application_models"),
     ),
+    "team": Suite(
+        "Three hosts: two runs at once, an old commit, and a revoked key and a release while each host is down",
+        PLATFORM,
+        THREE_HOSTS,
+        lambda: named_files("team"),
+    ),
     "passwords": Suite(
         "Three hosts under load: the passwords of Redis, RabbitMQ and PostgreSQL are rotated",
         PLATFORM,
@@ -229,6 +235,16 @@ SUITES = {
             *(stages.CURL, stages.SECOND_RUN),
         ),
     ),
+    "trial-growth": Suite(
+        "One host with an application grows to three under load; then the platform is uninstalled",
+        PLATFORM,
+        [REMOVE_LAB],
+        lambda: with_environment(
+            {"SIZE": "trial"},
+            NEW_HOSTS,
+            pytest("one host to three", "-sx", "tests/e2e/trial_growth.py", "--inventory=.lab/inventory", show=True),
+        ),
+    ),
     "upgrade-applications": Suite(
         "Three hosts with applications and a bucket: an upgrade from the last release under load",
         PLATFORM,
@@ -293,7 +309,7 @@ EVERY_RUN = frozenset(
         *("docker", "envoy_gateway", "exporter", "fabio", "guard", "haproxy", "keepalived", "ollama", "patroni"),
         *("pgbackrest", "pgbouncer", "pki", "prometheus", "rabbitmq", "redis", "registrar", "registry", "runtime"),
         *("swarm", "firewall", "applications", "application_network", "application_postgresql", "application_proxy"),
-        *("application_redis", "application_backups", "glusterfs", "log_shipper", "victorialogs"),
+        *("application_redis", "application_backups", "edge_fence", "glusterfs", "log_shipper", "victorialogs"),
     }
 )
 FULL_LAB = "lab only: `make lab SIZE=full`"

@@ -45,7 +45,7 @@
 
 - name: Deploy the applications' Redis servers
   ansible.builtin.import_playbook: ../converge.yml
-  vars: {converge_role: application_redis, converge_layer: applications, converge_group: applications_on_application_redis}
+  vars: {converge_role: application_redis, converge_layer: applications, converge_group: applications_on_application_redis, converge_cluster: application_redis}
 
 - name: Create the applications' databases
   hosts: "{{ 'applications_on_postgresql' | sutazai.platform.existing_groups(groups) }}"

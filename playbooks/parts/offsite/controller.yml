@@ -2,7 +2,7 @@
 # Uploads the state directory and the inventory if they have changed. The play connects to no host, but has hosts so that it runs with --limit.
 # Host patterns see hostvars only after a first play, so this play tests the bucket in its task.
 - name: Upload the controller's files if the inventory has a bucket
-  hosts: all
+  hosts: "{{ 'all' | sutazai.platform.existing_groups(groups) }}"
   gather_facts: false
   run_once: true
   any_errors_fatal: true

@@ -1,7 +1,7 @@
 ---
 # Deploys the Celery workers.
 - name: Install the runtime package and the Celery workers
-  hosts: "{{ groups['agents'] | default([]) }}"
+  hosts: "{{ 'agents' | sutazai.platform.existing_groups(groups) }}"
   become: true
   gather_facts: "{{ __gather_facts | default(omit) }}"
   roles:

@@ -1,7 +1,7 @@
 ---
 # Deploys the autoscaler and Flower.
 - name: Install the autoscaler on every Swarm node
-  hosts: &nodes "{{ groups['swarm_managers'] | default([]) | union(groups['agents'] | default([])) }}"
+  hosts: &nodes "{{ ['swarm_managers', 'agents'] | sutazai.platform.existing_groups(groups) }}"
   become: true
   gather_facts: "{{ __gather_facts | default(omit) }}"
   roles:
@@ -17,7 +17,7 @@
   tags: *autoscaler
 
 - name: Install Flower
-  hosts: &flowers "{{ groups['flower'] | default([]) }}"
+  hosts: &flowers "{{ 'flower' | sutazai.platform.existing_groups(groups) }}"
   become: true
   gather_facts: "{{ __gather_facts | default(omit) }}"
   roles:

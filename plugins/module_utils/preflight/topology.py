@@ -10,7 +10,7 @@ from ..common.problems import Problem, name_list, nearest
 from .known import GROUP_ROLES
 from .model import Host, Inventory, is_address
 
-BUILT_IN_GROUPS = ("all", "ungrouped")
+BUILT_IN_GROUPS = ("all", "ungrouped", "platform_down")
 ADDRESS_VARIABLE = re.compile(r"^(ansible_host|ansible_ssh_host|platform_address|.*_address|.*_index)$")
 #: What is moved from, one group for each component (docs/migrate/procedure.md).
 LEGACY_GROUPS = (

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
 
@@ -16,6 +16,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm import (
     pins,
     prepared,
     setup,
+    skipped,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import service as model
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.history import History
@@ -60,8 +61,9 @@ class Deployment:
         check_mode: bool,
         warn: Callable[[str], None],
         parallel: int = PARALLEL_SERVICES,
+        down: Sequence[str] = (),
     ) -> None:
-        self.cluster, self.engine, self.name = cluster, cluster.engine, name
+        self.cluster, self.engine, self.name, self.down = cluster, cluster.engine, name, down
         self.seconds, self.check_mode, self.warn, self.parallel = seconds, check_mode, warn, parallel
         self.result: dict[str, Any] = {
             "changed": False,
@@ -69,6 +71,7 @@ class Deployment:
             "updated": [],
             "removed": [],
             "restarted": [],
+            "skipped_services": [],
             "failed_tasks": [],
             "pinned": {},
             "diff": [],
@@ -125,7 +128,9 @@ class Deployment:
             [service["Spec"] for service in present.values()], [each.compare(None).wanted for each in services.values()]
         )
         places, removed = self._places(planned, present, nodes), sorted(set(present) - set(kept))
+        services, planned = self._without_stranded(services, planned, present)
         updated = [each.name for each in services.values() if each.compare(present.get(each.name)).starts_tasks]
+        nodes = self._without_outdated(nodes, fingerprint, bool(updated))
         if context.setup and (present or self.history.last) and (updated or removed) and not self.check_mode:
             before = {name: present[name]["Spec"] if name in present else None for name in updated + removed}
             self.history.start(before, context.links, {fingerprint, *self._setup()})
@@ -153,9 +158,39 @@ class Deployment:
         # The earlier version of any service may need a service that the release removed.
         returning = [name for name in services if name not in last["links"]]
         graph = {name: [*needed, *returning] for name, needed in last["links"].items()}
-        self._deploy(services, _in_order(services, graph), present, last["links"], services)
+        self._deploy(
+            *self._without_stranded(services, _in_order(services, graph), present), present, last["links"], services
+        )
         if not self.result["changed"]:
             self.warn(f"Nothing was rolled back, because the last release of {self.name} is already undone.")
+
+    def _without_stranded(
+        self, services: Mapping[str, Service], planned: Sequence[application.Planned], present: Mapping[str, Json]
+    ) -> tuple[dict[str, Service], list[application.Planned]]:
+        """Leaves out the services that cannot start, because the node with their local volumes is down."""
+        hosts = skipped.stranded(present, skipped.nodes_at(self.down, self.cluster.nodes))
+        others = {key: service for key, service in services.items() if service.name not in hosts}
+        names = self.result["skipped_services"] = sorted(hosts.keys() & {each.name for each in services.values()})
+        reasons = [
+            f"{name} is skipped, because its local volumes are on {hosts[name]}, which is down." for name in names
+        ]
+        if reasons and not others and any(each.compare(present[each.name]).needed for each in services.values()):
+            raise ServiceError(f"No service was changed. {' '.join(reasons)}")
+        for reason in reasons:
+            self.warn(reason)
+        return others, [
+            replace(each, depends_on=[other for other in each.depends_on if other in others])
+            for each in planned
+            if each.name in others
+        ]
+
+    def _without_outdated(self, nodes: Sequence[Json], fingerprint: str, updates: bool) -> list[Json]:
+        outdated = skipped.outdated(self.name, skipped.nodes_at(self.down, nodes), fingerprint, updates)
+        for node in outdated:
+            self.warn(
+                f"{pins.hostname(node)} gets no container of {self.name} until you run the playbook applications."
+            )
+        return [skipped.unprepared(self.name, node) if node in outdated else node for node in nodes]
 
     def _require_no_restore(self) -> None:
         if any(_labels(node).get(prepared.label(self.name)) == "restoring" for node in self.cluster.nodes):

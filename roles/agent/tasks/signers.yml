@@ -6,7 +6,7 @@
     return_content: true
     use_proxy: false
     status_code: [200, 403, 503, -1] # 403 and 503: it does not sign; -1: it is not running
-  loop: "{{ groups['load_balancers'] | default([]) }}"
+  loop: "{{ groups['load_balancers'] | default([]) | reject('in', groups['platform_down'] | default([])) | list }}"
   delegate_to: "{{ item }}"
   become: false
   ignore_unreachable: true # a dead load balancer sends no requests

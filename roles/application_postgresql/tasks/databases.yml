@@ -18,7 +18,7 @@
       sutazai.platform.packages:
         name: [postgresql-17-pgvector]
       delegate_to: "{{ item }}"
-      loop: "{{ application_postgresql_members | reject('in', groups['postgresql_removed'] | default([])) | list }}"
+      loop: "{{ application_postgresql_members | reject('in', groups['postgresql_removed'] | default([]) + groups['platform_down'] | default([])) | list }}"
       when: __application_postgresql_pgvector
 
     - name: Find the Patroni leader

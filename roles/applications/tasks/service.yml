@@ -12,6 +12,7 @@
     wait_seconds: "{{ applications_deploy_seconds }}"
     parallel_services: "{{ applications_parallel_services }}"
     nodes: "{{ __applications_prepared }}"
+    down: "{{ __applications_down_addresses }}"
     release: "{{ __applications_release is defined }}"
     endpoint_mode: "{{ applications_endpoint_mode }}"
     ipvs: >-

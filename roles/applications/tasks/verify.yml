@@ -13,6 +13,7 @@
       sutazai.platform.application_services_info:
         name: "{{ item }}"
         services: "{{ (__applications_plan | selectattr('name', 'eq', item) | first).services }}"
+        down: "{{ __applications_down_addresses }}"
         wait_seconds: "{{ applications_wait_seconds }}"
       loop: "{{ __applications_plan | selectattr('state', 'eq', 'present') | map(attribute='name') | list }}"
       register: __applications_health
@@ -34,4 +35,5 @@
       when: applications_check_consul | bool and __routed | length > 0
       vars:
         __stopped: "{{ __applications_services | selectattr('swarm.replicas', 'defined') | selectattr('swarm.replicas', 'eq', 0) | list }}"
-        __routed: "{{ __applications_services | selectattr('route') | reject('in', __stopped) | list }}"
+        __routed: "{{ __applications_services | selectattr('route') | reject('in', __stopped) | rejectattr('swarm.name', 'in', __skipped) | list }}"
+        __skipped: "{{ __applications_deployed.results | default([]) | map(attribute='skipped_services', default=[]) | flatten }}"

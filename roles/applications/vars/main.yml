@@ -2,7 +2,9 @@
 __applications_managers_in_play: "{{ applications_managers | select('in', ansible_play_hosts) | list }}"
 __applications_manager: "{{ (__applications_managers_in_play + applications_managers) | first }}"
 __applications_deploys: "{{ inventory_hostname == __applications_manager }}"
-__applications_outside: "{{ applications_nodes | reject('in', ansible_play_hosts) | list }}"
+__applications_down: "{{ groups['platform_down'] | default([]) }}"
+__applications_down_addresses: "{{ applications_nodes | intersect(__applications_down) | map('extract', hostvars, 'platform_address') | list }}"
+__applications_outside: "{{ applications_nodes | reject('in', ansible_play_hosts + __applications_down) | list }}"
 # If tags leave out the networks or the proxies, a new node must not get tasks.
 __applications_other_tags: [application_network, application_proxy, application_postgresql]
 __applications_partial_run: >-
@@ -19,9 +21,11 @@ __applications_all_images: "{{ ansible_play_hosts | map('extract', hostvars, ['_
 __applications_new_mounts: "{{ __applications_files.mounts.values() | map('dict2items') | flatten | map(attribute='value') | flatten }}"
 
 __applications_registry_host: "{{ hostvars[applications_registry_members[0]] if applications_registry_members else {} }}"
+# The first run after its return copies the images to a registry host that is down now.
+__applications_registries: "{{ applications_registry_members | reject('in', __applications_down) | list or applications_registry_members }}"
 __applications_registry_urls: >-
   {%- set urls = {} -%}
-  {%- for host in applications_registry_members -%}
+  {%- for host in __applications_registries -%}
   {%- set address = hostvars[host].registry_address | default(hostvars[host].platform_address) -%}
   {%- set port = hostvars[host].registry_port | default(5000) -%}
   {%- set _ = urls.update({host: 'https://' ~ ('[' ~ address ~ ']' if ':' in address else address) ~ ':' ~ port}) -%}
@@ -45,7 +49,7 @@ __applications_files_options:
   protected_directory: "{{ applications_state_directory }}"
   timeout_seconds: "{{ applications_image_timeout_seconds }}"
 # Each node serves its share of the registry hosts, so that Ansible works on them in parallel.
-__applications_registry_share: "{{ applications_registry_members[ansible_play_hosts.index(inventory_hostname) :: ansible_play_hosts | length] }}"
+__applications_registry_share: "{{ __applications_registries[ansible_play_hosts.index(inventory_hostname) :: ansible_play_hosts | length] }}"
 __applications_uploads: "{{ __applications_built.uploads | default([]) | selectattr('host', 'in', __applications_registry_share) | list }}"
 __applications_built_images: >-
   {%- set found = [] -%}

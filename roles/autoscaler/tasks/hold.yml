@@ -7,7 +7,7 @@
     body: {reason: "{{ autoscaler_hold_reason }}", until: "{{ now().timestamp() | int + autoscaler_hold_seconds | int }}"}
     headers: {X-Consul-Token: "{{ autoscaler_consul_management_token }}"}
     use_proxy: false
-  delegate_to: "{{ autoscaler_consul_servers | first }}"
+  delegate_to: "{{ __autoscaler_api_host }}"
   run_once: true
   changed_when: true # a key in Consul
   no_log: true

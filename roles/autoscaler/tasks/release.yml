@@ -5,7 +5,7 @@
     method: DELETE
     headers: {X-Consul-Token: "{{ autoscaler_consul_management_token }}"}
     use_proxy: false
-  delegate_to: "{{ autoscaler_consul_servers | first }}"
+  delegate_to: "{{ __autoscaler_api_host }}"
   run_once: true
   changed_when: true # a key in Consul
   no_log: true

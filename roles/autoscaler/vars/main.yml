@@ -45,10 +45,7 @@ __autoscaler_partition_metrics:
   - {<<: *waiting, queues: [ai.tasks.*]}
   - {<<: *busy, queues: [ai.tasks.*]}
 __autoscaler_url: http://127.0.0.1:8500
-# The same spreading over the servers as in the role consul.
-__autoscaler_api_host: >-
-  {{ inventory_hostname if inventory_hostname in autoscaler_consul_servers
-     else autoscaler_consul_servers[groups['all'].index(inventory_hostname) % (autoscaler_consul_servers | length)] }}
+__autoscaler_api_host: "{{ inventory_hostname | sutazai.platform.consul_server_for(autoscaler_consul_servers, groups) }}"
 __autoscaler_token_name: "autoscaler/{{ inventory_hostname }}"
 # A node that only reports may write its own report, and nothing else.
 __autoscaler_policy:

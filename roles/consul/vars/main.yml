@@ -22,10 +22,7 @@ __consul_removed_hosts: "{{ dict(consul_removed_servers | map('split', '.') | ma
 __consul_removed_addresses: >-
   {{ dict(__consul_removed_hosts | zip(__consul_removed_hosts.values() | map('extract', hostvars, 'platform_address'))) }}
 
-# A server asks itself; clients spread over the servers, so that none of them gets all the SSH sessions and no client sees
-# the management token.
-__consul_api_host: >-
-  {{ inventory_hostname if __consul_server else consul_servers[groups['all'].index(inventory_hostname) % (consul_servers | length)] }}
+__consul_api_host: "{{ inventory_hostname | sutazai.platform.consul_server_for(consul_servers, groups) }}"
 
 __consul_restart_paths:
   - "{{ __consul_binary }}"

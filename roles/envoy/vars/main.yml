@@ -5,10 +5,7 @@ __envoy_configuration: /etc/envoy
 __envoy_unit: /etc/systemd/system/envoy@.service
 __envoy_consul_url: http://127.0.0.1:8500
 __envoy_architecture: "{{ {'aarch64': 'aarch64'}.get(ansible_facts['architecture'] | default('x86_64'), 'x86_64') }}"
-# As the role consul_service does it.
-__envoy_api_host: >-
-  {{ inventory_hostname if inventory_hostname in envoy_servers
-     else envoy_servers[groups['all'].index(inventory_hostname) % (envoy_servers | length)] }}
+__envoy_api_host: "{{ inventory_hostname | sutazai.platform.consul_server_for(envoy_servers, groups) }}"
 
 # Consul 1.20 supports Envoy up to 1.33; later releases of Consul support 1.38.
 __envoy_default_version: "{{ '1.38.3' if envoy_ignore_compatibility | bool or consul_version | default('1.22') is version('1.21', '>=') else '1.33.14' }}"

@@ -33,10 +33,7 @@ __fabio_relay_routes: |-
   {% endfor %}
 # What only this host's Fabio reads. A slash at the end, or that of fabio-1 would be that of fabio-10 too.
 __fabio_key_prefix: "fabio/hosts/{{ inventory_hostname }}/"
-# The same spreading over the servers as in the role consul.
-__fabio_api_host: >-
-  {{ inventory_hostname if inventory_hostname in fabio_consul_servers
-     else fabio_consul_servers[groups['all'].index(inventory_hostname) % (fabio_consul_servers | length)] }}
+__fabio_api_host: "{{ inventory_hostname | sutazai.platform.consul_server_for(fabio_consul_servers, groups) }}"
 __fabio_token_name: "fabio/{{ inventory_hostname }}"
 __fabio_policy:
   name: "fabio-{{ inventory_hostname | regex_replace('[^A-Za-z0-9_-]', '-') }}"

@@ -8,6 +8,11 @@
 - name: Configure HAProxy
   ansible.builtin.import_tasks: configure.yml
   tags: [haproxy, haproxy_configure]
+- name: Record that HAProxy has the current keys and routes
+  ansible.builtin.include_role:
+    name: sutazai.platform.edge_fence
+  vars: {edge_fence_unit: haproxy}
+  when: __edge_fence_enabled | default(false)
 - name: Start HAProxy
   ansible.builtin.import_tasks: service.yml
   tags: [haproxy, haproxy_service]

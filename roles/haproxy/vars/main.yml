@@ -57,10 +57,7 @@ __haproxy_acme_settings:
   reload: ["{{ haproxy_tls_reload_directory }}/haproxy"]
   metrics_file: /var/lib/sutazai-metrics/acme.prom # the role exporter reads this directory
 __haproxy_consul_url: http://127.0.0.1:8500
-# The management token goes only to Consul servers.
-__haproxy_consul_host: >-
-  {{ inventory_hostname if inventory_hostname in groups['consul_servers']
-     else groups['consul_servers'][groups['all'].index(inventory_hostname) % (groups['consul_servers'] | length)] }}
+__haproxy_consul_host: "{{ inventory_hostname | sutazai.platform.consul_server_for(groups['consul_servers'], groups) }}"
 
 __haproxy_callers: "{{ haproxy_routes.consumers | default([], true) }}"
 __haproxy_applications: "{{ applications | default([]) | sutazai.platform.application_paths }}"

@@ -24,5 +24,4 @@
           (IP protocol 112) between them. Check the log with journalctl -u keepalived.
       vars:
         __keepalived_holders: >-
-          {{ keepalived_members | zip(__keepalived_everywhere.results | default([]) | map(attribute='stdout', default=''))
-             | selectattr(1) | map('first') }}
+          {{ __keepalived_everywhere.results | default([]) | selectattr('stdout', 'defined') | selectattr('stdout') | map(attribute='item') }}

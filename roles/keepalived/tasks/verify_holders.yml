@@ -8,7 +8,7 @@
 - name: Check each load balancer for the virtual IP address
   ansible.builtin.command:
     argv: [ip, -brief, address, show, to, "{{ keepalived_virtual_address }}"]
-  loop: "{{ keepalived_members }}"
+  loop: "{{ keepalived_members | reject('in', groups['platform_down'] | default([])) | list }}"
   delegate_to: "{{ item }}"
   register: __keepalived_everywhere
   run_once: true

@@ -5,6 +5,11 @@
   ansible.builtin.import_tasks: install.yml
 - name: Configure Kong
   ansible.builtin.import_tasks: configure.yml
+- name: Record that Kong has the current keys and routes
+  ansible.builtin.include_role:
+    name: sutazai.platform.edge_fence
+  vars: {edge_fence_unit: kong}
+  when: __edge_fence_enabled | default(false)
 - name: Start Kong
   ansible.builtin.import_tasks: service.yml
 - name: Register Kong in Consul

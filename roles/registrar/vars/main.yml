@@ -5,10 +5,7 @@ __registrar_settings_file: "{{ __registrar_configuration }}/registrar.env"
 __registrar_unit: /etc/systemd/system/sutazai-registrar.service
 __registrar_program: /opt/sutazai-runtime/current/bin/sutazai-registrar
 __registrar_url: http://127.0.0.1:8500
-# The same spreading over the servers as in the role consul.
-__registrar_api_host: >-
-  {{ inventory_hostname if inventory_hostname in registrar_consul_servers
-     else registrar_consul_servers[groups['all'].index(inventory_hostname) % (registrar_consul_servers | length)] }}
+__registrar_api_host: "{{ inventory_hostname | sutazai.platform.consul_server_for(registrar_consul_servers, groups) }}"
 __registrar_token_name: "registrar/{{ inventory_hostname }}"
 __registrar_policy:
   name: "registrar-{{ inventory_hostname | regex_replace('[^A-Za-z0-9_-]', '-') }}"

@@ -1,0 +1,192 @@
+"""Several operators, and routine work while a host is down, on three hosts with the application shop. It runs only by name:
+
+pytest -s tests/e2e/team.py
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import re
+import secrets
+import shutil
+import subprocess
+import time
+import uuid
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+import yaml
+
+from lab import variables
+from tests.e2e.ledger import Edge, eventually
+from tests.e2e.under_load import docker
+from tests.paced import Paced
+from tests.tools.e2e import captured, lab
+
+LAB = lab()
+CODE = LAB.project / "files/applications/api/api.py"
+SETTINGS = LAB.group_vars / "team.yml"
+
+
+def run(playbook: str, *arguments: str, fails: bool = False) -> str:
+    started = time.monotonic()
+    result = captured(f"{playbook}.yml", *arguments)
+    (LAB.directory / "log" / f"team-{playbook}.log").write_text(result.stdout + result.stderr)
+    print(f"\n{playbook} {' '.join(arguments)}: {time.monotonic() - started:.0f} s")
+    assert bool(result.returncode) == fails, result.stdout[-4000:] + result.stderr[-2000:]
+    return " ".join((result.stdout + result.stderr).split())
+
+
+def git(*arguments: str) -> None:
+    command = ["git", "-c", "user.name=Test", "-c", "user.email=test@example.com", *arguments]
+    subprocess.run(command, cwd=LAB.project, check=True, capture_output=True)
+
+
+def current_key() -> str:
+    return yaml.safe_load(LAB.secrets_file.read_text())["gateway_api_key"]
+
+
+def replace_key() -> tuple[str, str]:
+    old, new = current_key(), secrets.token_hex(32)
+    variables.write_secrets(LAB.secrets_file, lambda values: values | {"gateway_api_key": new})
+    return old, new
+
+
+def get(node, key: str, path: str = "/v1/models") -> tuple[int, str]:
+    return Edge(node.address, str(LAB.state / "pki/ca.crt"), key, 3).request("GET", path)
+
+
+def statuses(nodes, key: str) -> set[int]:
+    return {get(node, key)[0] for node in nodes for _gateway in range(3)}
+
+
+def new_code() -> str:
+    """Changes a mounted file, which a host that is down cannot receive."""
+    release = uuid.uuid4().hex
+    CODE.write_text(re.sub(r"\A(RELEASED = .*\n)?", f'RELEASED = "{release}"\n', CODE.read_text()))
+    SETTINGS.write_text(f"lab_shop_release: r{release}\n")
+    return f"r{release}"
+
+
+def serves(nodes, release: str) -> bool:
+    responses = [get(node, current_key(), "/apps/shop/api/") for node in nodes for _replica in range(4)]
+    return all(status == 200 and json.loads(body)["RELEASE"] == release for status, body in responses)
+
+
+@pytest.fixture
+def repository(platform):
+    git("init")
+    git("add", "--force", "inventory")
+    git("commit", "-m", "Add the inventory")
+    yield
+    shutil.rmtree(LAB.project / ".git")
+    for node in platform.group("consul_servers"):
+        node.run("rm -f /var/lib/sutazai-revision")
+
+
+def test_a_second_run_and_an_old_commit_are_refused(platform, repository):
+    nodes = platform.group("load_balancers")
+    leaked, _new = replace_key()
+    git("commit", "--all", "-m", "Revoke a key")
+    with ThreadPoolExecutor() as pool:
+        results = sorted(pool.map(captured, ["gateway.yml"] * 2), key=lambda result: result.returncode)
+    assert [result.returncode for result in results] == [0, 2]
+    assert re.search(r"is locked: \S+@\S+ has been running", " ".join(results[1].stdout.split()))
+    assert set(re.findall(r"changed=(\d+)", results[1].stdout)) == {"0"}
+    git("checkout", "HEAD^")
+    try:
+        refusal = run("gateway", fails=True)
+    finally:
+        git("checkout", "-")
+    assert "This inventory is older" in refusal and set(re.findall(r"changed=(\d+)", refusal)) == {"0"}
+    assert statuses(nodes, leaked) == {401}
+
+
+@contextlib.contextmanager
+def accepted_at(nodes, key: str):
+    """Sends the key to each host ten times a second, and yields the times at which it got 200."""
+    times = []
+
+    def send(node) -> None:
+        times.extend([time.monotonic()] if get(node, key)[0] == 200 else [])
+
+    clients = [Paced(lambda _number, node=node: send(node), 0.1) for node in nodes]
+    for client in clients:
+        client.start()
+    try:
+        yield times
+    finally:
+        for client in clients:
+            client.stop()
+
+
+def wait_for_the_fence(node) -> None:
+    state = [
+        "docker",
+        "exec",
+        LAB.container(node.name),
+        "systemctl",
+        "show",
+        "-P",
+        "SubState",
+        "haproxy",
+        "envoy-gateway",
+    ]
+    eventually(
+        lambda: subprocess.run(state, capture_output=True, text=True).stdout.split() == ["start-pre"] * 2, "a fence"
+    )
+    leader = ["docker", "exec", LAB.container(node.name), "curl", "-s", "127.0.0.1:8500/v1/status/leader"]
+    eventually(lambda: ":8300" in subprocess.run(leader, capture_output=True, text=True).stdout, "Consul")
+
+
+@pytest.mark.parametrize("position", range(3))
+def test_a_revocation_and_a_release_while_a_host_is_down(platform, position):
+    nodes = platform.group("load_balancers")
+    down, others = nodes[position], nodes[:position] + nodes[position + 1 :]
+    docker("kill", down.name)
+    try:
+        eventually(lambda: statuses(others, current_key()) == {200}, "the other hosts")
+        leaked, new = replace_key()
+        started = time.monotonic()
+        with accepted_at(others, leaked) as times:
+            assert f"skips the hosts that are down: {down.name}." in run("gateway")
+        print(f"\n{down.name} down: the last 200 came {times[-1] - started:.0f} s after the start of the run")
+        assert (statuses(others, leaked), statuses(others, new)) == ({401}, {200})
+        release = new_code()
+        run("application_release", "-eapplication=shop")
+        eventually(lambda: serves(others, release), "the release")
+        if position == 0:
+            SETTINGS.write_text(
+                SETTINGS.read_text() + f"agent_limit_memory_bytes: {2**30 + secrets.randbelow(99) * 4096}\n"
+            )
+            assert "lack a member: Consul, RabbitMQ, Redis, PostgreSQL" in run("site")
+    finally:
+        docker("start", down.name)
+    with accepted_at(nodes, leaked) as times:
+        wait_for_the_fence(down)
+        time.sleep(10)  # the host's services would start now
+        assert statuses(others, new) == {200}
+        for playbook in ["site"] if position == 0 else ["gateway", "applications"]:
+            run(playbook)
+        eventually(lambda: statuses(nodes, new) == {200} and serves(nodes, release), "all three hosts")
+    assert (times, statuses(nodes, leaked)) == ([], {401})
+
+
+def test_a_frozen_host_stops_serving_after_it_resumes(platform):
+    down = platform.group("load_balancers")[-1]
+    docker("pause", down.name)
+    try:
+        leaked, new = replace_key()
+        run("gateway", "-eansible_timeout=10", "-eansible_ssh_timeout=10")
+    finally:
+        docker("unpause", down.name)
+    resumed = time.monotonic()
+    with accepted_at([down], leaked) as times:
+        wait_for_the_fence(down)
+    print(
+        f"\n{len(times)} requests got 200, in the {max(times, default=resumed) - resumed:.1f} s after the host resumed"
+    )
+    assert statuses([down], leaked) == {0}
+    run("gateway")
+    eventually(lambda: statuses([down], new) == {200}, "the resumed host")
