@@ -76,8 +76,8 @@ components:
         replacement: {site: The new machine needs nothing from the old one}
       rotation: {tasks: New host certificates and a new CA}
     roles:
-      base: {memory_mb: 128, units: [systemd-timesyncd, chrony, systemd-sysctl]}
-      pki: {units: [sutazai-pki-reload, sutazai-pki-renew]}
+      base: {memory_mb: 128, units: [systemd-timesyncd, chrony, systemd-sysctl, sutazai-host-report]}
+      pki: {units: [sutazai-pki-reload, sutazai-pki-renew, sutazai-pki-boot]}
 
   - name: firewall
     title: Firewall

@@ -1,5 +1,6 @@
 ---
-# Reports the health, members, leaders and backup age of each component. Changes nothing, and by default does not fail when a host or service is down.
+# Reports the health, members, leaders and backup age of each component, and the days until the first expiry and the first full disk.
+# Changes nothing, and by default does not fail when a host or service is down.
 #   -e status_report_file=FILE        also write the report as JSON on the controller
 #   -e status_fail_if_unhealthy=true  fail after the report if a component is unhealthy
 
@@ -43,7 +44,7 @@
 - name: Check the remaining components
   ansible.builtin.import_playbook: parts/status/others.yml
 
-- name: Check the age of the backups
+- name: Check the age of the backups, the certificates and the disks
   ansible.builtin.import_playbook: parts/status/backups.yml
 
 - name: Check the migration progress
@@ -63,6 +64,9 @@
       {%- endfor -%}
       {%- set expected = groups | sutazai.platform.roles_with('verify', host) | map(attribute='component') | list -%}
       {%- set _ = heard.update({host: {'said': hostvars[host].__status_said | default({}), 'backups': ages, 'expected': expected}}) -%}
+      {%- if not hostvars[host].group_names | select('match', 'legacy_') | list -%}
+      {%- set _ = heard[host].update({'forecast': hostvars[host].__status_forecast | default({})}) -%}
+      {%- endif -%}
       {%- endfor -%}
       {{ heard }}
     __status_vips: "{{ groups['load_balancers'] | default([]) | map('extract', hostvars) | map('sutazai.platform.virtual_address') | select }}"
@@ -71,6 +75,11 @@
     - name: Print the status of each component
       ansible.builtin.debug:
         var: __status_report
+    - name: Print the days until the first expiry and the first full disk
+      ansible.builtin.debug:
+        msg:
+          - "First expiry: {{ __status_report.first_expiry.summary | default('unknown') }}"
+          - "First full disk: {{ __status_report.first_full_disk.summary | default('unknown') }}"
     - name: Write the report to status_report_file
       ansible.builtin.copy:
         content: "{{ __status_report | to_nice_json }}"

@@ -16,7 +16,8 @@ options:
   _input:
     description: >-
       The results, by host. Each has the keys C(said) and C(backups), both by component. An entry of C(said) has C(refusal) (an error message),
-      C(info) or C(leader), and C(detail). The optional key C(expected) lists the components that the host's variables enable.
+      C(info) or C(leader), and C(detail). The optional key C(expected) lists the components that the host's variables enable,
+      and C(forecast) is the result of M(sutazai.platform.host_forecast_info).
     type: dict
     required: true
   groups:
@@ -43,14 +44,19 @@ _value:
   description:
     - For each component, the keys C(hosts), C(up), C(healthy), C(leaders), C(problems), C(versions), C(details) and C(backup_age_seconds).
     - A cluster that needs attention, such as RabbitMQ with mixed versions, also has C(warnings).
+    - With C(forecast), the rows C(first_expiry) and C(first_full_disk) also have C(days), C(host), C(item), C(summary), and the hosts without a
+      forecast in C(unknown).
   type: dict
 """
 
+from ansible_collections.sutazai.platform.plugins.module_utils.reports.forecast import forecast
 from ansible_collections.sutazai.platform.plugins.module_utils.reports.status_report import report
 
 
 def status_report(heard, groups, unused=()):
-    return {name: row for name, row in report(heard, groups).items() if name not in unused}
+    results = {host: answers["forecast"] for host, answers in heard.items() if "forecast" in answers}
+    rows = report(heard, groups) | (forecast(results, list(results)) if results else {})
+    return {name: row for name, row in rows.items() if name not in unused}
 
 
 class FilterModule:

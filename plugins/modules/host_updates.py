@@ -70,10 +70,8 @@ machine:
   type: str
 """
 
-import glob
 import os
 import tempfile
-import time
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -81,15 +79,6 @@ from ansible_collections.sutazai.platform.plugins.module_utils.packages import a
 from ansible_collections.sutazai.platform.plugins.module_utils.packages import host_updates as model
 
 PREFERENCES = "/etc/apt/preferences"
-
-
-def read(path: str) -> str:
-    """Empty when there is nothing: a process may have ended meanwhile."""
-    try:
-        with open(path, encoding="utf-8", errors="replace") as file:
-            return file.read()
-    except OSError:
-        return ""
 
 
 class Apt:
@@ -116,7 +105,7 @@ class Apt:
         """In a file of this module's own, which ends with it: nothing on the host remembers it."""
         handle, path = tempfile.mkstemp(dir=self.module.tmpdir, prefix="preferences")
         with os.fdopen(handle, "w", encoding="utf-8") as file:
-            file.write(model.preferences(versions) + read(PREFERENCES))
+            file.write(model.preferences(versions) + model.read(PREFERENCES))
         self.options += ["-o", f"Dir::Etc::preferences={path}"]
 
     def plan(self, security_only: bool) -> tuple[list[model.Update], dict[str, str]]:
@@ -138,38 +127,6 @@ class Apt:
                 )
             )
         return updates, kept
-
-
-def booted() -> float:
-    """When the first process was started: for a host its start, for a container the container's."""
-    ticks = int(read("/proc/1/stat").rpartition(")")[2].split()[19])
-    return time.time() - time.clock_gettime(time.CLOCK_BOOTTIME) + ticks / os.sysconf("SC_CLK_TCK")
-
-
-def outdated() -> list[str]:
-    """Names of this host's processes that use replaced files, without sessions and containers."""
-    own, session = os.stat("/proc/1/ns/pid").st_ino, os.getsid(0)
-    found = []
-    for directory in glob.glob("/proc/[0-9]*"):
-        try:
-            if os.stat(f"{directory}/ns/pid").st_ino != own or os.getsid(int(directory[6:])) == session:
-                continue  # a container's, or of this module's own session
-        except OSError:
-            continue  # it has ended
-        if "/user.slice/" in read(f"{directory}/cgroup"):
-            continue
-        if model.replaced_files(read(f"{directory}/maps")):
-            found.append(read(f"{directory}/comm").strip())
-    return found
-
-
-def reasons(since: float) -> list[str]:
-    running = os.uname().release
-    installed = [path.partition("vmlinuz-")[2] for path in glob.glob("/boot/vmlinuz-*")]
-    image = f"/boot/vmlinuz-{running}"
-    replaced = os.path.exists(image) and os.stat(image).st_ctime > since
-    asked = os.path.exists("/run/reboot-required")
-    return model.reboot_reasons(asked, running, model.newer_kernel(running, installed), replaced, outdated())
 
 
 def install(module: AnsibleModule, result: dict[str, Any]) -> None:
@@ -206,9 +163,9 @@ def main() -> None:
     dpkg_work.require_debian(module)
     if module.params["updates"] != "none":
         install(module, result)
-    since = booted()
-    machine = read("/etc/machine-id").strip() + read("/proc/sys/kernel/random/boot_id").strip()
-    module.exit_json(**result, reboot_reasons=reasons(since), booted=since, machine=machine)
+    since = model.booted()
+    machine = model.read("/etc/machine-id").strip() + model.read("/proc/sys/kernel/random/boot_id").strip()
+    module.exit_json(**result, reboot_reasons=model.reasons(since), booted=since, machine=machine)
 
 
 if __name__ == "__main__":

@@ -11,6 +11,7 @@ import json
 import subprocess
 import sys
 import threading
+import time
 import uuid
 
 import pytest
@@ -18,6 +19,7 @@ import yaml
 
 from lab import converge, installed, inventory, settings, variables
 from lab.console import Console
+from tests.e2e import short_certificates
 from tests.e2e.conftest import CHECKOUT
 from tests.e2e.ledger import Edge, Ledger, eventually
 from tests.e2e.test_applications import containers
@@ -198,6 +200,33 @@ def test_a_ca_rotation_and_new_containers_fail_no_request(platform, client_bundl
     assert ledger.failed == []
     assert [store for store, seen in application_data(platform, "later").items() if text not in seen] == []
     wait_until_healthy()
+
+
+def test_short_certificates_renew_twice_and_fail_no_request(platform):
+    """The hosts' timers install a short certificate, a second one, and the original. Each short one expires meanwhile."""
+    nodes, stale = list(platform.nodes.values()), []
+    passphrase = yaml.safe_load(LAB.secrets_file.read_text())["pki_ca_passphrase"]
+    with clients(timeout_seconds=60, memory=platform.has_memory) as ledger, contextlib.ExitStack() as stack:
+        ledger.wait_for_service()
+        start = int(time.time()) + 15
+        serials = [
+            stack.enter_context(
+                short_certificates.shortened(node, LAB.state / "pki/ca.key", passphrase, start + 10 * index)
+            )
+            for index, node in enumerate(nodes)
+        ]
+        for step in range(3):
+            # By then, every host's previous short certificate has expired.
+            time.sleep(max(0, start + step * short_certificates.PERIOD_SECONDS + 60 - time.time()))
+            for node, own in zip(nodes, serials, strict=True):
+                ports = {port: serial for port, serial in short_certificates.served(node).items() if serial in own}
+                print(f"certificate {step + 1} of {node.name}: {sorted(ports)}")
+                assert {443, 5432, 6432, 8501} <= {int(port.rpartition(":")[2]) for port in ports}
+                stale += [(step, node.name, port) for port, serial in ports.items() if serial != own[step]]
+            ledger.wait_for_service()
+    print(f"\ntwo renewals: {ledger.figures()}")
+    assert (stale, ledger.failed, ledger.losses()) == ([], [], {})
+    assert [failed for node in nodes if (failed := node.run("systemctl --failed --no-legend --plain").strip())] == []
 
 
 @pytest.mark.parametrize("component", ["redis", "rabbitmq", "postgresql"])

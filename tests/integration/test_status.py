@@ -62,6 +62,12 @@ module = AnsibleModule(argument_spec={"url": {}, "prefix": {}, "token": {"no_log
 steps = {"redis.copy": "finished", "traffic.to_5": "begun", "traffic.to_25": "undone"}
 module.exit_json(state={"steps": {name: {"status": status} for name, status in steps.items()}})
 """
+FORECAST = """
+from ansible.module_utils.basic import AnsibleModule
+
+module = AnsibleModule(argument_spec={"tls_directory": {}, "certificate_files": {"type": "list"}}, supports_check_mode=True)
+module.exit_json(certificates={"the CA": 3000.5, **dict.fromkeys(module.params["certificate_files"], 40.2)}, disks={"/": None})
+"""
 
 
 @pytest.fixture
@@ -70,7 +76,7 @@ def platform(tmp_path):
         tmp_path,
         "status",
         GROUPS,
-        {"migration_state": MIGRATION},
+        {"migration_state": MIGRATION, "host_forecast_info": FORECAST},
         gateway_engine="envoy_gateway",
         platform_vip="10.0.0.9",
         gateway_routes={"routes": [{"name": "tasks"}, {"name": "health"}]},
@@ -95,8 +101,9 @@ def test_each_component_has_its_row(platform):
     rows = ask(platform)
     assert set(rows) == {
         *("consul", "load_balancers", "virtual_address", "gateways", "fabio", "mesh", "registry", "swarm", "agents"),
-        *("workers", "autoscaler", "flower"),
+        *("workers", "autoscaler", "flower", "first_expiry", "first_full_disk"),
     }
+    assert (rows["first_expiry"]["days"], rows["first_full_disk"]["days"]) == (3000.5, None)
     assert {name: row["problems"] for name, row in rows.items() if row["problems"] or not row["healthy"]} == {}
     leaders = {name: row["leaders"] for name, row in rows.items() if row["leaders"]}
     assert leaders == {
@@ -114,6 +121,12 @@ def test_each_component_has_its_row(platform):
     assert speaker in GROUPS["swarm_managers"]
     assert swarm["managers"] == GROUPS["swarm_managers"]
     assert swarm["nodes"]["agent-1"] == "ready"
+
+
+def test_it_prints_the_first_expiry_and_the_first_full_disk(platform):
+    printed = platform.run(haproxy_tls_cert_file="/etc/edge.pem").stdout
+    assert "First expiry: 40 days: /etc/edge.pem on agent-1" in printed
+    assert "First full disk: unknown: the forecast needs 2 days of history" in printed
 
 
 def test_it_says_how_far_a_migration_is(platform):
@@ -205,7 +218,9 @@ def test_without_a_virtual_address_there_is_no_row_for_it(platform):
     ],
 )
 def test_the_exit_code_shows_the_health_on_request(tmp_path, option, error):
-    platform = Platform(tmp_path, "status", {"flower": ["a"]}, {"migration_state": MIGRATION})
+    platform = Platform(
+        tmp_path, "status", {"flower": ["a"]}, {"migration_state": MIGRATION, "host_forecast_info": FORECAST}
+    )
     platform.write("roles/flower/tasks/verify.yml", platform.verify({}))
     done = platform.run(None, option, status_fail_if_unhealthy=True, status_report_file=str(tmp_path / "report"))
     assert bool(done.returncode) == bool(error) and error in " ".join(done.stdout.split()), done.stdout + done.stderr

@@ -143,6 +143,7 @@ SUITES = {
         lambda: [
             under_load("each host, killed in turn", "killed"),
             under_load("rolling restarts and rotations fail no request", "rolling_restart or ca_rotation"),
+            under_load("short certificates renew twice", "renew_twice"),
         ],
     ),
     "slow-requests": Suite(

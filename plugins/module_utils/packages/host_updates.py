@@ -1,9 +1,15 @@
 # Apache License 2.0 (see LICENSE)
-"""Which package updates a host gets, and whether it has to be rebooted. Pure: text in, answers out."""
+"""Which package updates a host gets, and whether it needs a reboot.
+
+The role base copies this file to the hosts, so it may import only the standard library.
+"""
 
 from __future__ import annotations
 
+import glob
+import os
 import re
+import time
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
@@ -11,6 +17,7 @@ from dataclasses import dataclass
 INSTALLS = re.compile(
     r"^Inst (?P<name>\S+)(?: \[(?P<before>[^\]]+)\])? \((?P<after>\S+) ?(?P<origins>[^\[\)]*)", re.MULTILINE
 )
+#: Matches no named entry. Those hold base_attended_upgrade_packages, which only unattended-upgrades must skip.
 BLACKLIST = re.compile(r'^Unattended-Upgrade::Package-Blacklist:: "(.*)";$', re.MULTILINE)
 #: 7f1c0a000000-7f1c0a0c0000 r-xp 00000000 fe:01 1234   /usr/lib/x86_64-linux-gnu/libssl.so.3 (deleted)
 REPLACED = re.compile(r"^\S+ ..x. \S+ \S+ \S+ +(/(?:usr|lib|bin|sbin)\S*/\S+) \(deleted\)$", re.MULTILINE)
@@ -94,3 +101,44 @@ def reboot_reasons(asked: bool, running: str, kernel: str, replaced_kernel: bool
     if asked and not reasons:
         reasons.append("a package requested a reboot (/run/reboot-required)")
     return reasons
+
+
+def read(path: str) -> str:
+    """Empty when there is nothing: a process may have ended meanwhile."""
+    try:
+        with open(path, encoding="utf-8", errors="replace") as file:
+            return file.read()
+    except OSError:
+        return ""
+
+
+def booted() -> float:
+    """When the first process was started: for a host its start, for a container the container's."""
+    ticks = int(read("/proc/1/stat").rpartition(")")[2].split()[19])
+    return time.time() - time.clock_gettime(time.CLOCK_BOOTTIME) + ticks / os.sysconf("SC_CLK_TCK")
+
+
+def outdated() -> list[str]:
+    """Names of this host's processes that use replaced files, without sessions and containers."""
+    own, session = os.stat("/proc/1/ns/pid").st_ino, os.getsid(0)
+    found = []
+    for directory in glob.glob("/proc/[0-9]*"):
+        try:
+            if os.stat(f"{directory}/ns/pid").st_ino != own or os.getsid(int(directory[6:])) == session:
+                continue  # a container's, or of this module's own session
+        except OSError:
+            continue  # it has ended
+        if "/user.slice/" in read(f"{directory}/cgroup"):
+            continue
+        if replaced_files(read(f"{directory}/maps")):
+            found.append(read(f"{directory}/comm").strip())
+    return found
+
+
+def reasons(since: float) -> list[str]:
+    running = os.uname().release
+    installed = [path.partition("vmlinuz-")[2] for path in glob.glob("/boot/vmlinuz-*")]
+    image = f"/boot/vmlinuz-{running}"
+    replaced = os.path.exists(image) and os.stat(image).st_ctime > since
+    asked = os.path.exists("/run/reboot-required")
+    return reboot_reasons(asked, running, newer_kernel(running, installed), replaced, outdated())

@@ -18,4 +18,7 @@ base_time_servers: []
 base_time_sync_timeout_seconds: 120
 base_never_restart_units: [consul, docker, haproxy, keepalived, patroni, pgbouncer, postgresql, rabbitmq-server, redis]
 base_never_upgrade_packages: ["docker\\.io", erlang, haproxy, keepalived, patroni, pgbouncer, postgresql, rabbitmq-server, redis]
+base_security_updates: true
+base_attended_upgrade_packages:
+  [containerd, dhcpcd, dnsmasq$, docker, glusterfs, ifupdown, libc6, network-manager, nftables, openjdk, pgbackrest, prometheus, runc, systemd, unbound]
 base_no_proxy_units: [consul, fabio, grafana-server, jaeger, keepalived, otel-collector, patroni, pgbouncer, prometheus, victoriametrics]

@@ -4,6 +4,7 @@ argument_specs:
     short_description: Configure base packages, host names, limits, time synchronisation and unattended upgrades
     description:
       - Prepares a Debian host for clustered services, and prevents unattended upgrades and needrestart from restarting them.
+      - An hourly timer records the disk usage, pending security updates and a pending reboot, for C(sutazai.platform.status) and the alerts.
       - In a container, the role skips the kernel parameters and the time service, and prints a notice.
     options:
       base_packages:
@@ -80,6 +81,20 @@ argument_specs:
         type: list
         elements: str
         default: ["docker\\.io", erlang, haproxy, keepalived, patroni, pgbouncer, postgresql, rabbitmq-server, redis]
+      base_security_updates:
+        description: >-
+          Whether unattended-upgrades installs Debian's security updates every day. It never reboots the host. V(false) or an offline bundle turns
+          unattended-upgrades off.
+        type: bool
+        default: true
+      base_attended_upgrade_packages:
+        description: >-
+          Regular expressions for further packages that unattended upgrades must skip, because an update restarts or disturbs a service, the network or
+          DNS. C(sutazai.platform.rolling_reboot) updates these packages.
+        type: list
+        elements: str
+        default:
+          [containerd, dhcpcd, dnsmasq$, docker, glusterfs, ifupdown, libc6, network-manager, nftables, openjdk, pgbackrest, prometheus, runc, systemd, unbound]
       base_no_proxy_units:
         description: >-
           Services that must ignore the proxy variables in systemd's environment, because they connect only to the platform's hosts. A change takes

@@ -3,7 +3,7 @@
 - name: Write the apt, journald, limits, time and needrestart settings
   sutazai.platform.files:
     look_for: ["{{ __base_bundle_in_use }}"]
-    files: "{{ __files + __base_drop_ins + __base_time_files }}"
+    files: "{{ __files + __base_drop_ins + __base_time_files + __base_report_files }}"
   vars:
     __files:
       - {path: /etc/sutazai, state: directory, mode: "0755"}
@@ -33,5 +33,5 @@
 
 - name: Install the base packages
   sutazai.platform.packages:
-    name: "{{ base_packages + ([__base_time_service, 'dbus'] if __base_time_service else []) }}" # timedatectl needs D-Bus
+    name: "{{ base_packages + __base_update_packages + ([__base_time_service, 'dbus'] if __base_time_service else []) }}" # timedatectl needs D-Bus
     cache_valid_seconds: "{{ base_package_index_valid_seconds }}"

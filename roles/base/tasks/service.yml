@@ -1,9 +1,10 @@
 ---
-- name: Apply the journal's size and retention limits
+- name: Apply the journal's limits, and start the host report's timer
   sutazai.platform.clustered_service:
     name: systemd-journald
     restart_paths: [/etc/systemd/journald.conf.d]
     on_stale: restart
+    units: [{name: sutazai-host-report.timer}]
 
 - name: Start the time synchronisation service
   sutazai.platform.clustered_service:

@@ -20,7 +20,7 @@ __base_cloud_init_settings: /etc/sutazai/cloud-init.cfg
 __base_cloud_init_units: [cloud-init, cloud-init-]
 __base_drop_ins: >-
   {%- set files = [] -%}
-  {%- for name, units in [('cloud-init.conf', __base_cloud_init_units), ('no-proxy.conf', base_no_proxy_units)] -%}
+  {%- for name, units in [('cloud-init.conf', __base_cloud_init_units), ('no-proxy.conf', base_no_proxy_units), ('no-restarts.conf', ['apt-daily-upgrade'])] -%}
     {%- set content = lookup('sutazai.platform.template', name ~ '.j2') -%}
     {%- for unit in units -%}
       {%- set directory = '/etc/systemd/system/' ~ unit ~ '.service.d' -%}
@@ -54,3 +54,14 @@ __base_time_files: >-
       {'path': __base_time_server_file, 'content': lookup('sutazai.platform.template', 'time-servers.j2')}]
      if base_time_servers and __base_time_server_file
      else [{'path': __base_time_server_files['chrony'], 'state': 'absent'}, {'path': __base_time_server_files['systemd-timesyncd'], 'state': 'absent'}] }}
+
+__base_update_packages: "{{ ['unattended-upgrades'] if base_security_updates | bool and not base_package_bundle else [] }}"
+__base_report_package: /usr/local/lib/sutazai/sutazai_host
+__base_report_source: "{{ role_path }}/../../plugins/module_utils/packages"
+__base_report_files:
+  - {path: "{{ __base_report_package | dirname }}", state: directory, mode: "0755"}
+  - {path: "{{ __base_report_package }}", state: directory, mode: "0755"}
+  - {path: "{{ __base_report_package }}/host_updates.py", content: "{{ lookup('ansible.builtin.file', __base_report_source ~ '/host_updates.py') }}"}
+  - {path: "{{ __base_report_package }}/host_report.py", content: "{{ lookup('ansible.builtin.file', __base_report_source ~ '/host_report.py') }}"}
+  - {path: /etc/systemd/system/sutazai-host-report.service, content: "{{ lookup('sutazai.platform.template', 'host-report.service.j2') }}"}
+  - {path: /etc/systemd/system/sutazai-host-report.timer, content: "{{ lookup('sutazai.platform.template', 'host-report.timer.j2') }}"}

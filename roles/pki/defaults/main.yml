@@ -4,9 +4,8 @@ pki_ca_common_name: "{{ platform_name }} internal CA"
 pki_ca_validity_days: 3650
 pki_certificate_validity_days: 365
 pki_renew_before_days: 60
-pki_renew_automatically: >-
-  {{ not ('qdrant' in group_names or 'neo4j' in group_names
-  and lookup('sutazai.platform.host_variable', 'neo4j_edition', host=inventory_hostname, default='') == 'enterprise') }}
+pki_valid_until_ca_expires: "{{ __pki_needs_restart and not __pki_serves_clients }}"
+pki_renew_automatically: "{{ not (__pki_needs_restart or pki_valid_until_ca_expires | bool) }}"
 pki_reissue_before: 0
 pki_directory: "{{ platform_tls_directory | default('/etc/sutazai/pki') }}"
 pki_group: "{{ platform_tls_group | default('sutazai-tls') }}"

@@ -34,5 +34,8 @@ def renew(directory: Path, now: float) -> bool:
 
 
 if __name__ == "__main__":
-    if renew(Path(sys.argv[1]), time.time()) or subprocess.call(["systemctl", "is-failed", "-q", RELOAD_UNIT]) == 0:
+    renewed = renew(Path(sys.argv[1]), time.time())
+    if "--no-reload" in sys.argv:
+        sys.exit(0)
+    if renewed or subprocess.call(["systemctl", "is-failed", "-q", RELOAD_UNIT]) == 0:
         sys.exit(subprocess.call(["systemctl", "restart", RELOAD_UNIT]))

@@ -35,11 +35,15 @@ argument_specs:
         default: 60
       pki_renew_automatically: &pki_renew_automatically
         description: >-
-          Whether the host gets all future certificates for its key, which a timer installs in turn. Off where a service needs a restart to load one.
+          Whether the host gets all future certificates for its key, which a timer installs in turn. Off on hosts with Qdrant or Neo4j Enterprise.
         type: bool
-        default: >-
-          {{ not ('qdrant' in group_names or 'neo4j' in group_names
-          and lookup('sutazai.platform.host_variable', 'neo4j_edition', host=inventory_hostname, default='') == 'enterprise') }}
+        default: "{{ not (__pki_needs_restart or pki_valid_until_ca_expires | bool) }}"
+      pki_valid_until_ca_expires: &pki_valid_until_ca_expires
+        description: >-
+          Whether the host's certificate lasts as long as the CA, instead of O(pki_certificate_validity_days). On by default where a service needs a
+          restart to load a certificate (Qdrant and Neo4j Enterprise), unless the host is also a load balancer or serves a web interface.
+        type: bool
+        default: "{{ __pki_needs_restart and not __pki_serves_clients }}"
       pki_reissue_before: &pki_reissue_before
         description: Renew certificates that were issued before this timestamp, in seconds since the epoch. Set by C(sutazai.platform.rotate_secrets).
         type: int
@@ -141,6 +145,7 @@ argument_specs:
       pki_certificate_validity_days: *pki_certificate_validity_days
       pki_renew_before_days: *pki_renew_before_days
       pki_renew_automatically: *pki_renew_automatically
+      pki_valid_until_ca_expires: *pki_valid_until_ca_expires
       pki_reissue_before: *pki_reissue_before
       pki_directory: *pki_directory
       pki_group: *pki_group

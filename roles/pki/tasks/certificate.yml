@@ -26,7 +26,7 @@
   when: >-
     __pki_certificate not in __pki_existing.found_paths
     or (__pki_series in __pki_existing.found_paths) != pki_renew_automatically | bool
-    or not __pki_current.valid_at.renewal
+    or (__pki_current.not_after != __pki_ca.not_after | default('') if pki_valid_until_ca_expires | bool else not __pki_current.valid_at.renewal)
     or __pki_current.not_before < __pki_reissue_not_before
     or __pki_ca.subject_key_identifier is not defined
     or __pki_current.authority_key_identifier != __pki_ca.subject_key_identifier

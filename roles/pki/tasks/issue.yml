@@ -46,7 +46,7 @@
     ownca_privatekey_path: "{{ __pki_ca_key }}"
     ownca_privatekey_passphrase: "{{ pki_ca_passphrase }}"
     ownca_not_before: "-1h"
-    ownca_not_after: "+{{ pki_certificate_validity_days }}d"
+    ownca_not_after: "{{ __pki_ca.not_after if pki_valid_until_ca_expires | bool else '+' ~ pki_certificate_validity_days ~ 'd' }}"
   register: __pki_signed
   delegate_to: localhost
   become: false

@@ -30,6 +30,11 @@ __pki_series_file:
   content: >-
     {{ __pki_signed.certificate | sutazai.platform.certificate_series(__pki_ca_certificate, __pki_ca_key, pki_ca_passphrase, pki_renew_before_days)
        | to_json }}
+__pki_needs_restart: >-
+  {{ 'qdrant' in group_names or 'neo4j' in group_names
+  and lookup('sutazai.platform.host_variable', 'neo4j_edition', host=inventory_hostname, default='') == 'enterprise' }}
+# Apple's clients reject a certificate that lasts longer than 825 days.
+__pki_serves_clients: "{{ group_names | intersect(['load_balancers', 'monitoring', 'flower']) | length > 0 }}"
 __pki_renew_program: /usr/local/lib/sutazai-pki-renew.py
 # The moment pki_reissue_before as the start of validity of a certificate that was signed then: an hour earlier.
 __pki_reissue_not_before: "{{ '%Y%m%d%H%M%SZ' | strftime(pki_reissue_before | int - 3600, utc=true) }}"
@@ -95,6 +100,7 @@ __pki_files:
     content: "{{ lookup('sutazai.platform.template', 'sutazai-pki-reload.service.j2') }}"
   - {path: "{{ __pki_renew_program }}", content: "{{ lookup('ansible.builtin.file', 'renew_certificate.py') }}"}
   - {path: /etc/systemd/system/sutazai-pki-renew.service, content: "{{ lookup('sutazai.platform.template', 'sutazai-pki-renew.service.j2') }}"}
+  - {path: /etc/systemd/system/sutazai-pki-boot.service, content: "{{ lookup('sutazai.platform.template', 'sutazai-pki-boot.service.j2') }}"}
   - {path: /etc/systemd/system/sutazai-pki-renew.timer, content: "{{ lookup('sutazai.platform.template', 'sutazai-pki-renew.timer.j2') }}"}
 # Not there yet in a dry run before the first one.
 __pki_authority_file:

@@ -217,3 +217,31 @@ groups:
         annotations:
           summary: The clock of {{ $labels.host }} differs from the clock of Prometheus by more than 10 seconds.
           runbook: docs/alerts.md#nodeclockskewdetected
+      # sutazai-host-report.timer writes the metrics of the next four alerts.
+      - alert: DiskFullPredicted
+        expr: min by (host, mountpoint) (sutazai_disk_full_days) < 14
+        for: 3h
+        labels: {severity: warning}
+        annotations:
+          summary: At its recent growth, the file system {{ $labels.mountpoint }} on {{ $labels.host }} will be full within 14 days.
+          runbook: docs/alerts.md#diskfullpredicted
+      - alert: SecurityUpdatesPending
+        expr: count by (host) (min by (host, package) (sutazai_security_update_pending_timestamp_seconds) < time() - 2 * 86400)
+        labels: {severity: warning}
+        annotations:
+          summary: Security updates for {{ $value }} packages have been pending on {{ $labels.host }} for over 2 days.
+          runbook: docs/alerts.md#securityupdatespending
+      - alert: SecurityIndexStale
+        expr: max by (host) (sutazai_security_index_timestamp_seconds) < time() - 14 * 86400
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: The index of Debian's security updates on {{ $labels.host }} is missing or over 14 days old.
+          runbook: docs/alerts.md#securityindexstale
+      - alert: RebootPending
+        expr: min by (host) (sutazai_reboot_pending_timestamp_seconds) < time() - 2 * 86400
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: An update on {{ $labels.host }} has been waiting for a reboot for over 2 days.
+          runbook: docs/alerts.md#rebootpending
