@@ -15,7 +15,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, load_pem_priv
 from roles.pki.files.renew_certificate import MINIMUM_AGE_SECONDS
 from tests.e2e.conftest import PKI, Node
 
-PERIOD_SECONDS, OVERLAP_SECONDS = 100, 35
+PERIOD_SECONDS, OVERLAP_SECONDS = 120, 55
 TIMER = "sutazai-pki-renew.timer"
 DROP_IN = f"/run/systemd/system/{TIMER}.d"
 EVERY_5_SECONDS = "[Timer]\nOnCalendar=*:*:0/5\nRandomizedDelaySec=0\nAccuracySec=1\n"

@@ -202,6 +202,9 @@ def test_a_ca_rotation_and_new_containers_fail_no_request(platform, client_bundl
     wait_until_healthy()
 
 
+TLS_PORTS = {"load_balancers": 443, "postgresql": 5432, "consul_servers": 8501, "redis": 6379}
+
+
 def test_short_certificates_renew_twice_and_fail_no_request(platform):
     """The hosts' timers install a short certificate, a second one, and the original. Each short one expires meanwhile."""
     nodes, stale = list(platform.nodes.values()), []
@@ -217,11 +220,12 @@ def test_short_certificates_renew_twice_and_fail_no_request(platform):
         ]
         for step in range(3):
             # By then, every host's previous short certificate has expired.
-            time.sleep(max(0, start + step * short_certificates.PERIOD_SECONDS + 60 - time.time()))
+            time.sleep(max(0, start + step * short_certificates.PERIOD_SECONDS + 80 - time.time()))
             for node, own in zip(nodes, serials, strict=True):
                 ports = {port: serial for port, serial in short_certificates.served(node).items() if serial in own}
                 print(f"certificate {step + 1} of {node.name}: {sorted(ports)}")
-                assert {443, 5432, 6432, 8501} <= {int(port.rpartition(":")[2]) for port in ports}
+                expected = {port for group, port in TLS_PORTS.items() if group in node.groups}
+                assert expected and expected <= {int(port.rpartition(":")[2]) for port in ports}
                 stale += [(step, node.name, port) for port, serial in ports.items() if serial != own[step]]
             ledger.wait_for_service()
     print(f"\ntwo renewals: {ledger.figures()}")

@@ -1,4 +1,4 @@
-# `promtool test rules`, by tests/integration/test_alert_rules.py. Two jobs scrape the same file.
+# `promtool test rules`, by tests/integration/test_alert_rules.py.
 rule_files: [../../../roles/prometheus/files/rules/hosts.yml]
 evaluation_interval: 5m
 tests:
