@@ -33,6 +33,7 @@
         ports: "{{ __preflight_plan.ports | map(attribute='port') | list }}"
         directories: "{{ (__preflight_plan.retention | default({})).values() | map(attribute='directory') | list }}"
         roles: "{{ __preflight_plan.download_roles | default([]) }}"
+        model_servers: "{{ __preflight_plan.model_servers | default(omit) }}"
         virtual_address: "{{ __preflight_plan.look.virtual_address | default(omit) }}"
         certificates: "{{ __preflight_plan.look.certificates | default(omit) }}"
         consul: "{{ __preflight_plan.look.consul | default(omit) }}"

@@ -1,4 +1,4 @@
-"""Runs the module of the same name and measures the host's clock skew. Then checks the downloads that the host needs."""
+"""Runs the module of the same name and measures the host's clock skew. Then checks the host's downloads and measures its models."""
 
 from __future__ import annotations
 
@@ -11,9 +11,11 @@ from typing import Any
 from ansible import constants
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
+from ansible_collections.sutazai.platform.plugins.module_utils.bundle import sources
 from ansible_collections.sutazai.platform.plugins.module_utils.bundle.download import without_credentials
 from ansible_collections.sutazai.platform.plugins.module_utils.common.problems import name_list
-from ansible_collections.sutazai.platform.plugins.module_utils.preflight import downloads
+from ansible_collections.sutazai.platform.plugins.module_utils.ollama import model_files
+from ansible_collections.sutazai.platform.plugins.module_utils.preflight import downloads, workload
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight.clock import (
     GOOD_ENOUGH_SECONDS,
     narrowed,
@@ -27,6 +29,7 @@ from ansible_collections.sutazai.platform.plugins.plugin_utils.role_artifacts im
 )
 
 ATTEMPTS = 4
+REQUEST = ("url", "proxy", "no_proxy", "timeout_seconds")
 DOWNLOAD_REMEDY = (
     "Check the URL, and the host's DNS, firewall and trusted CAs. If the host has no internet access, set "
     "platform_download_proxy, platform_artifact_directory, platform_artifact_mirror or platform_artifact_bundle."
@@ -52,9 +55,42 @@ class ActionModule(ActionBase):
             result["failed"] = False
         else:
             result["clock"] = self.clock()
+            self.artifacts: dict[str, dict[str, Any]] = {}
             if self._task.args.get("roles"):
                 result["state"]["download_problems"] = self.download_problems(result["state"], task_vars or {})
+            if not result["state"].get("download_problems"):
+                result["state"]["models"] = {
+                    role: [self.model(role, model, result["state"], task_vars or {}) for model in server["models"]]
+                    for role, server in (self._task.args.get("model_servers") or {}).items()
+                }
         return result
+
+    def model(
+        self, role: str, model: dict[str, Any], state: dict[str, Any], task_vars: dict[str, Any]
+    ) -> dict[str, Any]:
+        """The model's memory, from Ollama if Ollama has the configured files, and otherwise from those files."""
+
+        def on_host(source: dict[str, Any]) -> dict[str, Any]:
+            result = self._execute_module(module_args={"model_files": [source]}, task_vars=task_vars)
+            return dict(result.get("model_files", [{}])[0])
+
+        def is_installed(options: dict[str, Any]) -> bool:
+            return options["version"] in state["artifacts"].get(options["name"], {})
+
+        def part(options: dict[str, Any]) -> dict[str, Any]:
+            if is_installed(options):
+                root = self._task.args.get("artifact_root", "/opt/sutazai")
+                return on_host({"path": f"{root}/{options['name']}/{options['version']}"})
+            if options["member"]:  # the size of an archive is not that of the model
+                return {}
+            if local := sources.in_directory(options["directory"], options["file"]):
+                return model_files.measure({"path": local})
+            return on_host({key: options[key] for key in REQUEST}) if options["url"] else {}
+
+        files = [self.artifacts[name] for name in model["artifacts"] if name in self.artifacts]
+        if role == "ollama" and all(map(is_installed, files)) and (found := on_host({"ollama": model["name"]})):
+            return workload.described(model, [found], converted=True)
+        return workload.described(model, [part(options) for options in files], converted=False)
 
     def download_problems(self, state: dict[str, Any], task_vars: dict[str, Any]) -> list[dict[str, str]]:
         facts = {"architecture": state["architecture"], "distribution_major_version": state["release"]["release"]}
@@ -71,7 +107,9 @@ class ActionModule(ActionBase):
                 continue
             for options in artifacts:
                 try:
-                    if url := downloads.needed_url(options, state["artifacts"].get(options["name"], {}), results):
+                    url = downloads.needed_url(options, state["artifacts"].get(options["name"], {}), results)
+                    self.artifacts[options["name"]] = {**options, "url": url}
+                    if url:
                         needed.append({**options, "url": url, "role": role})
                 except downloads.ERRORS as error:
                     what = f"{options['name']} {options['version']} cannot be installed on {task_vars['inventory_hostname']}."
@@ -99,9 +137,7 @@ class ActionModule(ActionBase):
 
     def unreachable(self, needed: list[dict[str, Any]], task_vars: dict[str, Any]) -> list[dict[str, str]]:
         """One problem for all files of a role that fail in the same way."""
-        requests = [
-            {key: options[key] for key in ("url", "proxy", "no_proxy", "timeout_seconds")} for options in needed
-        ]
+        requests = [{key: options[key] for key in REQUEST} for options in needed]
         result = self._execute_module(module_args={"downloads": requests}, task_vars=task_vars)
         errors = result.get("download_errors") or [result.get("msg") or "the check failed"] * len(needed)
         failed: dict[tuple[str, str, str], list[str]] = {}

@@ -25,6 +25,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.preflight import 
     application_demand,
     applications,
     sources,
+    workload,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight import inventory as tier
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight.known import (
@@ -475,6 +476,8 @@ class ActionModule(ActionBase):
             for name, needs in result["plan"].items() if restoring else ():
                 stores = store_roles(inventory.hosts[name])
                 needs["download_roles"] = [role for role in needs["download_roles"] if role in stores]
+            for name, needs in () if restoring else result["plan"].items():  # no model may delay a restore
+                needs.update(workload.plan(inventory, inventory.hosts[name]))
             result["clock_skew_limit_seconds"] = inventory.setting("preflight_clock_skew_limit_seconds")
             result["msg"] = f"The inventory of {len(inventory.hosts)} hosts is valid."
             if demand := application_demand.summary(inventory):

@@ -20,7 +20,7 @@ notes:
   - Missing parent directories of a directory are created with mode 0755, regardless of the umask.
   - Some unit file settings, such as C(RestartSec), do not affect the running process. If only such settings change in a unit file or drop-in, the
     module runs C(systemctl daemon-reload) and keeps the file's modification time. M(sutazai.platform.clustered_service) then reports no pending
-    restart.
+    restart. The same applies to the first C(OOMScoreAdjust) of a unit, which takes effect at the next start.
 extends_documentation_fragment: [sutazai.platform.files]
 attributes:
   check_mode: {support: full, description: Reports which paths would change.}

@@ -47,6 +47,22 @@ options:
       proxy: {description: URL of the HTTP proxy., type: str, default: ""}
       no_proxy: {description: Host names and domains that bypass the proxy., type: list, elements: str, default: []}
       timeout_seconds: {description: Timeout for the server's response., type: int, default: 60}
+  model_servers:
+    description: The models to measure, by role, from the plan of M(sutazai.platform.preflight_inventory). Used by the action plugin.
+    type: dict
+    version_added: "0.3.0"
+  model_files:
+    description: Model files to measure instead of collecting the state. Set by the action plugin.
+    type: list
+    elements: dict
+    version_added: "0.3.0"
+    suboptions:
+      ollama: {description: Name of a model that Ollama has installed., type: str}
+      path: {description: Directory of an installed artifact., type: path}
+      url: {description: URL of the file., type: str}
+      proxy: {description: URL of the HTTP proxy., type: str, default: ""}
+      no_proxy: {description: Host names and domains that bypass the proxy., type: list, elements: str, default: []}
+      timeout_seconds: {description: Timeout for the server's response., type: int, default: 60}
   apt:
     description: Tests the apt sources instead of collecting the state. Set by the action plugin for a new host.
     type: dict
@@ -89,7 +105,7 @@ EXAMPLES = r"""
 RETURN = r"""
 state:
   description: The state of the host.
-  returned: unless O(downloads) or O(apt) is set
+  returned: unless O(downloads), O(model_files) or O(apt) is set
   type: dict
   contains:
     release: {description: Distribution and release., type: dict}
@@ -104,6 +120,8 @@ state:
     artifacts: {description: "Checksums of the installed artifacts, by name and version.", type: dict}
     apt_configured: {description: Whether the role C(base) has configured apt., type: bool}
     download_problems: {description: "The keys C(role), C(what) and C(remedy) for each unavailable artifact.", type: list, elements: dict}
+    models: {description: "The memory of each model of O(model_servers), by role. Empty for a model of unknown size.", type: dict}
+    has_gpu: {description: Whether the host has a GPU. Only with O(model_servers)., type: bool}
     listeners: {description: "The command line of the listening process, for each of O(ports) that is in use.", type: dict}
     packages: {description: Versions of installed packages., type: dict}
     virtual_address: {description: "MAC address of the virtual IP address (C(answers), empty if unused) and of this host (C(own)).", type: dict}
@@ -112,6 +130,12 @@ state:
     rabbitmq: {description: "RabbitMQ nodes with data on this host, and their cluster members.", type: dict}
     redis: {description: "Redis mode, data size and the cluster nodes in the existing data.", type: dict}
     postgresql: {description: Database clusters and Patroni's scope., type: dict}
+model_files:
+  description: The size and the metadata of each of O(model_files).
+  returned: when O(model_files) is set
+  type: list
+  elements: dict
+  version_added: "0.3.0"
 apt_error:
   description: The error if no apt source responds, or an empty string.
   returned: when O(apt) is set
@@ -135,6 +159,7 @@ clock:
 import os
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.sutazai.platform.plugins.module_utils.ollama import gpus, model_files
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight import apt_sources, host_state, reachability
 
 
@@ -150,6 +175,19 @@ def main() -> None:
                 "elements": "dict",
                 "options": {
                     "url": {"type": "str", "required": True, "no_log": True},
+                    "proxy": {"type": "str", "default": "", "no_log": True},
+                    "no_proxy": {"type": "list", "elements": "str", "default": []},
+                    "timeout_seconds": {"type": "int", "default": 60},
+                },
+            },
+            "model_servers": {"type": "dict"},
+            "model_files": {
+                "type": "list",
+                "elements": "dict",
+                "options": {
+                    "ollama": {"type": "str"},
+                    "path": {"type": "path"},
+                    "url": {"type": "str", "no_log": True},
                     "proxy": {"type": "str", "default": "", "no_log": True},
                     "no_proxy": {"type": "list", "elements": "str", "default": []},
                     "timeout_seconds": {"type": "int", "default": 60},
@@ -174,6 +212,8 @@ def main() -> None:
     )
     if module.params["downloads"]:
         module.exit_json(changed=False, download_errors=reachability.errors(module.params["downloads"]))
+    if module.params["model_files"]:
+        module.exit_json(changed=False, model_files=list(map(model_files.measure, module.params["model_files"])))
     if module.params["apt"]:
         module.exit_json(changed=False, apt_error=apt_sources.error(**module.params["apt"]))
     state = {
@@ -197,6 +237,8 @@ def main() -> None:
     }
     found = {variable: host_state.certificate(**pair) for variable, pair in module.params["certificates"].items()}
     state["certificates"] = {variable: wrong for variable, wrong in found.items() if wrong}
+    if module.params["model_servers"]:
+        state["has_gpu"] = bool(gpus.of_host(module))
     if module.params["virtual_address"]:
         state["virtual_address"] = host_state.virtual_address(module.params["virtual_address"])
     for part in ("consul", "rabbitmq", "redis", "postgresql"):

@@ -13,7 +13,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.bundle import con
 ROLES = Path(__file__).resolve().parents[2] / "roles"
 TEXT_OPTIONS = (
     *("name", "version", "file", "sha256", "url", "mirror", "bundle", "directory", "proxy", "timeout_seconds"),
-    *("build", "build_directory", "checksum_url", "checksum_directory"),
+    *("build", "build_directory", "checksum_url", "checksum_directory", "member"),
 )
 
 

@@ -6,7 +6,8 @@ in every playbook. On a host with at least the sum of the weights, every role ge
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+import math
+from collections.abc import Callable, Iterator, Sequence
 
 from .components import Component, MemoryShare, Role, table
 
@@ -50,3 +51,13 @@ def memory_percent(role: str, groups: Sequence[str], engine: str = "", alone_per
     )
     percent = int(100 * share.weight_mb / (share.weight_mb + others) / share.overhead)
     return max(1, min(percent, share.alone_percent))
+
+
+def stores_percent(groups: Sequence[str], engine: str, setting: Callable[[str], object]) -> int:
+    """What the data stores of a shared host may use together, overhead included. `setting` returns a variable's value, or None."""
+    total = 0.0
+    for _component, role in _roles(groups, engine):
+        if share := role.memory_share:
+            given = str(setting(share.setting) if share.setting else "")
+            total += share.overhead * (int(given) if given.isdecimal() else memory_percent(role.name, groups, engine))
+    return math.ceil(total)

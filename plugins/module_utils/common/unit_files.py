@@ -10,8 +10,9 @@ SERVICE_FILE = re.compile(r"/etc/systemd/system/[^/]+\.service(\.d/[^/]+\.conf)?
 MANAGER_SETTINGS = re.compile(
     r"Description|Documentation|After|Before|Wants|StartLimit(IntervalSec|Burst)|Condition\w+|WantedBy"
     r"|Restart(Sec|Steps|MaxDelaySec|PreventExitStatus|ForceExitStatus)?|SuccessExitStatus"
-    r"|Timeout(Start|Stop)?Sec|KillSignal|KillMode|SendSIGKILL|ExecReload|ExecStop|ExecStopPost|CPUWeight"
+    r"|Timeout(Start|Stop)?Sec|KillSignal|KillMode|SendSIGKILL|ExecReload|ExecStop|ExecStopPost|CPUWeight|OOMPolicy"
 )
+OOM_SCORE = re.compile(r"OOMScoreAdjust=-?\d+")
 
 
 def process_settings(text: str) -> list[tuple[str, str]]:
@@ -27,4 +28,8 @@ def process_settings(text: str) -> list[tuple[str, str]]:
 
 
 def needs_only_daemon_reload(path: str, before: str, after: str) -> bool:
-    return bool(SERVICE_FILE.fullmatch(path)) and process_settings(before) == process_settings(after)
+    """A unit's first OOMScoreAdjust does not justify the restart of a store. It takes effect at the next start."""
+    old, new = process_settings(before), process_settings(after)
+    if old and "OOMScoreAdjust" not in before:
+        new = [(section, line) for section, line in new if not OOM_SCORE.fullmatch(line)]
+    return bool(SERVICE_FILE.fullmatch(path)) and old == new

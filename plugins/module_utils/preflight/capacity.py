@@ -70,7 +70,7 @@ def claimed_percents(host: Host) -> dict[str, float]:
     return claims
 
 
-def _table(rows: Mapping[str, str]) -> str:
+def table(rows: Mapping[str, str]) -> str:
     width = max(map(len, rows))
     return "".join(f"\n      {name:<{width}}  {text}" for name, text in rows.items())
 
@@ -101,7 +101,7 @@ def percentages(inventory: Inventory) -> list[Problem]:
             rows[role] = f"{claim:5.1f} %  ({source}{overhead})"
         problems.append(
             Problem(
-                f"The roles on this host are configured to use {sum(claims.values()):g} % of its memory:{_table(rows)}",
+                f"The roles on this host are configured to use {sum(claims.values()):g} % of its memory:{table(rows)}",
                 host.where(*settings),
                 "Lower these settings, or remove them to use the defaults. The defaults fit into the host's memory "
                 "(docs/start/planning.md).",
@@ -202,7 +202,7 @@ def memory(name: str, plan: Plan, state: State) -> list[Problem]:
         parts = " (" + ", ".join(f"{role} {amount}" for role, amount in claims.items()) + ")."
     else:
         percents = {role: f"  ({percent:g} %)" for role, percent in plan["memory_percent"].items()}
-        parts = ":" + _table({role: f"{amount:6d} MB{percents.get(role, '')}" for role, amount in claims.items()})
+        parts = ":" + table({role: f"{amount:6d} MB{percents.get(role, '')}" for role, amount in claims.items()})
     return [
         Problem(
             f"{name} has {state['memory_mb']} MB of memory; its roles need {need} MB{parts}",
@@ -257,7 +257,7 @@ def agents(plans: Mapping[str, Plan], states: Mapping[str, State]) -> list[Probl
     largest = max(free, key=room)
     after_loss = sum(room(node) for node in free if node is not largest)
     reserved = f"Each agent reserves {wanted['cpus']:g} CPUs and {each.memory_bytes // MIB} MB. Free capacity per host:"
-    reserved += _table(
+    reserved += table(
         {
             node.id: f"{node.nano_cpus / NANO:g} CPUs, {node.memory_bytes // MIB} MB: capacity for {room(node)}"
             for node in sorted(free, key=room)[:8]

@@ -6,7 +6,7 @@ from typing import Any
 
 from ..common.problems import Problem, grouped, merged, name_list, version_tuple
 from ..packages.upgrade_paths import consul_step, rabbitmq_step
-from . import application_demand, kong
+from . import application_demand, kong, workload
 from .capacity import agents, cpus, memory
 from .clock import certain_difference, reference
 from .disk import disk, shared_disks
@@ -299,6 +299,8 @@ HOST_RULES = (
     architecture,
     own_address,
     memory,
+    workload.models,
+    workload.memory,
     cpus,
     disk,
     shared_disks,
@@ -426,7 +428,8 @@ def check(
     found += grouped(of_hosts)
     found += system_identifiers(plans, states)
     found += agents(plans, states)
-    found += application_demand.check(plans, states)
+    counted = {name: workload.counted(plans[name], state) for name, state in states.items()}
+    found += application_demand.check({**plans, **counted}, states)
     found += strangers(plans, states)
     found += clocks(clock, limit)
     found = merged(found)

@@ -10,6 +10,7 @@ llama_server_slots: 4
 llama_server_context_length: 4096
 llama_server_threads: 0
 llama_server_prompt_cache_mb: 1024
+llama_server_memory_max_percent: "{{ [100 - (group_names | default([]) | sutazai.platform.stores_memory_percent), 1] | max }}"
 llama_server_extra_arguments: []
 llama_server_address: "{{ platform_address }}"
 llama_server_port: 11437

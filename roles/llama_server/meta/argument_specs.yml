@@ -66,6 +66,12 @@ argument_specs:
         description: Memory for the cached prompts of conversations that are not in a slot, in MiB. V(0) disables this cache.
         type: int
         default: 1024
+      llama_server_memory_max_percent:
+        description: >-
+          Memory limit of the systemd unit, as a percentage of the host's memory. V(100) means no limit. The default is what the percentages of the
+          host's data stores leave.
+        type: int
+        default: "{{ [100 - (group_names | default([]) | sutazai.platform.stores_memory_percent), 1] | max }}"
       llama_server_extra_arguments:
         description: More command-line arguments for llama-server, one word in each item.
         type: list

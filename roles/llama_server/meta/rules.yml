@@ -20,5 +20,7 @@ rules:
     otherwise: llama_server_threads must be at least 0, but is {{ llama_server_threads }}.
   - holds: "{{ llama_server_prompt_cache_mb | int >= 0 }}"
     otherwise: llama_server_prompt_cache_mb must be at least 0, but is {{ llama_server_prompt_cache_mb }}.
+  - holds: "{{ 1 <= llama_server_memory_max_percent | int <= 100 }}"
+    otherwise: llama_server_memory_max_percent must be from 1 to 100, but is {{ llama_server_memory_max_percent }}.
   - holds: "{{ llama_server_queue_maximum | int >= 0 }}"
     otherwise: llama_server_queue_maximum must be at least 0, but is {{ llama_server_queue_maximum }}.

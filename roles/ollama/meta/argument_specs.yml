@@ -164,10 +164,16 @@ argument_specs:
         default: 0
       ollama_memory_percent:
         description: >-
-          Percentage of the host's memory from which the role computes the number of slots. It is not enforced as a limit. The default is 80 on a
+          Percentage of the host's memory from which the role computes the number of slots. The default is 80 on a
           dedicated host, and Ollama's share on a shared host.
         type: int
         default: "{{ 'ollama' | sutazai.platform.memory_percent(alone_percent=80) }}"
+      ollama_memory_max_percent:
+        description: >-
+          Memory limit of the systemd unit, as a percentage of the host's memory. V(100) means no limit. The default is what the percentages of the
+          host's data stores leave, but at least O(main:ollama_memory_percent).
+        type: int
+        default: "{{ [100 - (group_names | default([]) | sutazai.platform.stores_memory_percent), ollama_memory_percent | int] | max }}"
       ollama_queue_maximum:
         description: Maximum number of queued requests. Further requests get HTTP 429 immediately, and the worker tries another host.
         type: int

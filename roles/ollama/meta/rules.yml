@@ -26,6 +26,8 @@ rules:
     otherwise: ollama_parallel_maximum must be at least 0, but is {{ ollama_parallel_maximum }}.
   - holds: "{{ 1 <= ollama_memory_percent | int <= 100 }}"
     otherwise: ollama_memory_percent must be from 1 to 100, but is {{ ollama_memory_percent }}.
+  - holds: "{{ 1 <= ollama_memory_max_percent | int <= 100 }}"
+    otherwise: ollama_memory_max_percent must be from 1 to 100, but is {{ ollama_memory_max_percent }}.
   - holds: "{{ ollama_environment | reject('match', '^[A-Za-z_][A-Za-z0-9_]*$') | length == 0 }}"
     otherwise: ollama_environment must have names of letters, digits and underscores, but has {{ ollama_environment | join(', ') }}.
   - holds: "{{ ollama_environment | select('in', __ollama_managed_environment) | length == 0 }}"

@@ -312,6 +312,7 @@ llama_server:
     - [{llama_server_slots: 0}, but is 0]
     - [{llama_server_context_length: 255}, but is 255]
     - [{llama_server_threads: -1}, but is -1]
+    - [{llama_server_memory_max_percent: 101}, but is 101]
     - [{llama_server_prompt_cache_mb: -1}, but is -1]
     - [{llama_server_queue_maximum: -1}, but is -1]
 log_shipper:
@@ -369,6 +370,7 @@ ollama:
     - [{ollama_queue_maximum: -1}, but is -1]
     - [{ollama_context_length: 255}, but is 255]
     - [{ollama_memory_percent: 0}, but is 0]
+    - [{ollama_memory_max_percent: 0}, but is 0]
     - [{ollama_environment: {a b: c}}, but has a b]
     - [{ollama_environment: {HOME: /}}, must not contain HOME]
     - [{ollama_data_directory: /home/data}, systemd hides]
