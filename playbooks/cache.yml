@@ -2,6 +2,9 @@
 # Deploys Redis on the group redis, and the Redis copier on the group redis_copier if that group has hosts.
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
+- name: Check the hosts' Debian releases
+  ansible.builtin.import_playbook: parts/check_releases.yml
+  tags: [always]
 
 - name: Install Redis and form the cluster
   hosts: redis

@@ -2,6 +2,9 @@
 # Deploys PostgreSQL with Patroni and PgBouncer on the group postgresql, and pgBackRest if the group backup has hosts.
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
+- name: Check the hosts' Debian releases
+  ansible.builtin.import_playbook: parts/check_releases.yml
+  tags: [always]
 
 - name: Install PostgreSQL, Patroni and PgBouncer and form the cluster
   hosts: postgresql

@@ -2,6 +2,9 @@
 # Deploys RabbitMQ on the group rabbitmq.
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
+- name: Check the hosts' Debian releases
+  ansible.builtin.import_playbook: parts/check_releases.yml
+  tags: [always]
 
 - name: Install and configure RabbitMQ
   hosts: rabbitmq

@@ -51,3 +51,7 @@
         results: __preflight_host
         print_problems: true
       run_once: true
+
+- name: Check the hosts' Debian releases
+  ansible.builtin.import_playbook: parts/check_releases.yml
+  tags: [preflight, hosts]

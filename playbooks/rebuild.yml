@@ -32,6 +32,12 @@
         tasks_from: controller
         apply: {run_once: true}
       vars: {offsite_controller_command: fetch-state}
+    - name: Read the versions of the backups, which preflight compares with the hosts
+      ansible.builtin.include_role:
+        name: sutazai.platform.offsite
+        tasks_from: versions
+        apply: {run_once: true}
+      vars: {offsite_fetch_until: "{{ restore_from | default('') }}", offsite_fetch_skip: "{{ restore_skip | default('') }}"}
 
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml

@@ -3,6 +3,9 @@
 # Each scale_*.yml playbook can also run alone. Consul comes last, so that removed hosts can deregister their services first.
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
+- name: Check the hosts' Debian releases
+  ansible.builtin.import_playbook: parts/check_releases.yml
+  tags: [always]
 
 - name: Prepare the new hosts
   ansible.builtin.import_playbook: parts/prepare_new_hosts.yml

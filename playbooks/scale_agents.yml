@@ -4,6 +4,9 @@
 # hosts in flower_removed. The playbook is idempotent: if it is interrupted, run it again.
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
+- name: Check the hosts' Debian releases
+  ansible.builtin.import_playbook: parts/check_releases.yml
+  tags: [always]
 
 - name: Allow the new members in every firewall
   ansible.builtin.import_playbook: firewall.yml

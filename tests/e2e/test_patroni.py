@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -105,3 +106,39 @@ def test_a_timer_keeps_partitions_ahead(node):
     assert timer.is_enabled
     result = node.run("systemctl show --property Result --value patroni-partitions.service").strip()
     assert result == "success", node.run("journalctl --no-pager --lines 20 --unit patroni-partitions.service")
+
+
+@pytest.mark.disruptive
+def test_a_killed_query_does_not_stop_the_member(node, platform):
+    """Only cgroup v2 reports OOM kills to systemd. There the kernel kills the query, and elsewhere this test does."""
+    group = "/sys/fs/cgroup/system.slice/patroni.service"
+    unit = "systemctl show --property MainPID,InvocationID patroni"
+    started = "select pg_postmaster_start_time()"
+    before = node.run(unit), sql(node, started)
+    assert node.run("systemctl show --property OOMPolicy --value patroni").strip() == "continue"
+    psql = "cd /; PGAPPNAME=killed runuser -u postgres -- psql --no-psqlrc --command"
+    if node.host.file(f"{group}/memory.events").exists:
+        limit = int(node.run(f"cat {group}/memory.current")) + 256 * 2**20
+        node.run(f"systemctl set-property --runtime patroni MemoryMax={limit} MemorySwapMax=0")
+        try:
+            hungry = "select count(distinct repeat(n::text, 100000)) from generate_series(1, 1000000) n"
+            error = node.run(f"{psql} \"set work_mem = '100GB'; {hungry}\" 2>&1", check=False)
+        finally:
+            node.run("systemctl set-property --runtime patroni MemoryMax=infinity MemorySwapMax=infinity")
+        assert "oom_kill 0\n" not in node.run(f"cat {group}/memory.events")
+    else:
+        with ThreadPoolExecutor() as pool:
+            query = pool.submit(node.run, f"{psql} 'select pg_sleep(100)' 2>&1", check=False)
+            backend = "select pid from pg_stat_activity where application_name = 'killed' and wait_event = 'PgSleep'"
+            node.run(f"kill -KILL {int(eventually(lambda: sql(node, backend)))}")
+            error = query.result()
+    assert "server closed the connection unexpectedly" in error
+    assert eventually(lambda: (node.run(unit), sql(node, started))) == before
+    replicas = str(len(platform.groups["postgresql"]) - 1)
+
+    def streaming():
+        (leader,) = [member["name"] for member in cluster(node)["members"] if member["role"] == "leader"]
+        return sql(platform.nodes[leader], "select count(*) from pg_stat_replication where state = 'streaming'")
+
+    eventually(lambda: streaming() == replicas)
+    assert node.run(unit) == before[0]

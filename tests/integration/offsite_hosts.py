@@ -23,6 +23,7 @@ from cryptography.hazmat.primitives.poly1305 import Poly1305
 
 from lab import seaweedfs
 from tests.integration import consul_server
+from tests.integration.modules import run_ansible
 from tests.integration.ports import free_ports
 from tests.unit.roles.rendering import ROLES, Role
 
@@ -115,7 +116,8 @@ class Host:
             "__offsite_metrics": str(self.root),
             "__offsite_user": "nobody",
         }
-        role = Role("offsite", {**variables, **more})
+        self.variables = {**variables, **more}
+        role = Role("offsite", self.variables)
         self.settings = role.expression("{{ __offsite_connection | combine(__offsite_host_settings) }}")
         self.settings["stores"][store]["directory"] = str(self.backups)
         if store == "consul":
@@ -133,6 +135,23 @@ class Host:
         )
         assert done.returncode == fails and done.stdout, done.stdout + done.stderr
         return dict(json.loads(done.stdout)[self.store])
+
+    def versions(self, **more: object) -> dict[str, str]:
+        """Runs the role's entry point `versions` with this host's variables."""
+        variables = {
+            name: value for name, value in self.variables.items() if name.startswith(("offsite_", "platform_"))
+        }
+        tasks = [
+            {"include_role": {"name": "sutazai.platform.offsite", "tasks_from": "versions"}},
+            {"copy": {"content": "{{ __offsite_versions.stdout }}", "dest": str(self.root / "versions")}},
+        ]
+        variables |= {"ansible_connection": "local", "ansible_python_interpreter": sys.executable, **more}
+        inventory = {name: {"hosts": dict.fromkeys(hosts)} for name, hosts in self.variables["groups"].items()}
+        (self.root / "hosts.json").write_text(json.dumps({"all": {"children": inventory, "vars": variables}}))
+        (self.root / "play.yml").write_text(json.dumps([{"hosts": "node-1", "gather_facts": False, "tasks": tasks}]))
+        done = run_ansible("ansible-playbook", f"--inventory={self.root}/hosts.json", f"{self.root}/play.yml")
+        assert done.returncode == 0, done.stdout + done.stderr
+        return dict(json.loads((self.root / "versions").read_text()))
 
     def create_repository(self) -> None:
         assert self.run("claim") == {"claim": "created"}

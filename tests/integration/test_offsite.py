@@ -62,6 +62,8 @@ def test_redis_is_uploaded_and_drilled_and_a_flipped_byte_names_its_backup(bucke
     assert not any(b"a-secret-key" in bucket.read(pack) for pack in packs)
     second = redis_backup(host, redis_socket, "b")
     host.run("upload")
+    assert f"v={host.versions()['redis']} " in subprocess.check_output(["redis-server", "--version"], text=True)
+    assert host.versions(offsite_fetch_skip="redis") == {}
     passed = host.run("drill")
     assert (passed["backup"], passed["checked"]) == (second, "2 keys")
     assert f'sutazai_offsite_drill_failed{{store="redis",backup="{second}"}} 0' in host.metrics()
@@ -191,6 +193,8 @@ def test_postgresql_is_recovered_with_its_wal_on_a_new_host(bucket: Bucket) -> N
         host.create_repository()
         assert host.run("upload")["changed"]
         assert host.run("drill")["checked"].endswith(f"WAL up to {segment}")
+        (archive,) = (host.backups / "archive" / STANZA).glob("*-1")
+        assert host.versions() == {"postgresql": archive.name.removesuffix("-1")}
 
         new = Host(bucket, "postgresql", "postgresql", inventory_hostname="node-2", **settings)
         (new.backups / "backup").mkdir()  # of the new, empty cluster

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import platform
 import sys
@@ -15,6 +16,7 @@ from ansible_collections.sutazai.platform.plugins.plugin_utils.role_artifacts im
 
 from tests.integration.modules import run_ansible
 from tests.integration.test_artifact_downloads import BODY, SHA256, serving, tls  # noqa: F401 - tls is a fixture
+from tests.unit.plugins.module_utils.preflight.test_preflight_workload import gguf
 
 
 def options(**values: object) -> dict:
@@ -190,3 +192,32 @@ def test_a_new_host_that_lacks_a_package_needs_one_apt_source(tmp_path):
     assert "mismatched cannot install packages from the bundle" in output and "it has: buster-amd64" in output
     assert requests and not [path for path in requests if "Release" not in path]
     assert not (tmp_path / "hook").exists()
+
+
+def test_a_model_is_measured_wherever_its_file_is(tmp_path):
+    content, sha256 = gguf(), hashlib.sha256(gguf()).hexdigest()
+    (tmp_path / "model.gguf").write_bytes(content)
+    installed = tmp_path / "installed/llama-server-model"
+    installed.mkdir(parents=True)
+    artifact.install(str(tmp_path / "model.gguf"), str(installed), sha256, sha256, "", "model.gguf")
+    model = {"name": "m", "artifacts": ["llama-server-model"], "context_length": 4096, "ratio": 1}
+    arguments = {"roles": ["llama_server"], "model_servers": {"llama_server": {"models": [model]}}}
+    arguments["artifact_root"] = f"{tmp_path}/{{{{ inventory_hostname }}}}"
+    tasks = [
+        {"sutazai.platform.preflight_host": arguments, "register": "found"},
+        {"ansible.builtin.assert": {"that": "found.state.models.llama_server[0].slot_bytes == 648 * 2**20"}},
+    ]
+    (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))
+    with serving({"/server": BODY, "/new/model.gguf": content}, []) as url:
+        shared = {
+            "ansible_connection": "local",
+            "ansible_python_interpreter": sys.executable,
+            "llama_server_artifact_url": f"{url}/server",
+            "llama_server_artifact_sha256": SHA256,
+            "llama_server_model_artifact_url": f"{url}/{{{{ inventory_hostname }}}}/model.gguf",
+            "llama_server_model_artifact_sha256": sha256,
+        }
+        hosts = {"new": {}, "installed": {}, "offline": {"platform_artifact_directory": str(tmp_path)}}
+        (tmp_path / "hosts.json").write_text(json.dumps({"all": {"hosts": hosts, "vars": shared}}))
+        done = run_ansible("ansible-playbook", f"--inventory={tmp_path}/hosts.json", f"{tmp_path}/play.yml")
+    assert done.returncode == 0, done.stdout + done.stderr

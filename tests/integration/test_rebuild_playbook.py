@@ -47,6 +47,7 @@ def platform(tmp_path: Path) -> Platform:
     fetched = f"{{{{ dict(offsite_stores | product([{found}])) | to_json }}}}"
     for entry, tasks in {
         "install": [],
+        "versions": [],
         "fetch": [{"ansible.builtin.set_fact": {"__offsite_fetch": {"stdout": fetched}}}],
         "stop_postgresql_backups": [made.note("stop pgbackrest")],
         "activate": [made.note("activate")],

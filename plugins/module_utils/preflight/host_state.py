@@ -23,7 +23,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.postgresql.patron
 LISTEN = "0A"
 #: This proxy uses the stores' port numbers, but only on the addresses of the applications' networks.
 APPLICATION_PROXY = "/sutazai-guard-applications.service"
-DPKG_PACKAGES = ("rabbitmq-server", "redis-server", "patroni", "pgbouncer", "postgresql-common")
+DPKG_PACKAGES = ("rabbitmq-server", "redis-server", "patroni", "pgbouncer", "pgbackrest", "postgresql-common")
 
 
 def release(root: str = "/") -> dict[str, str]:
@@ -176,6 +176,19 @@ def rabbitmq(home: str, root: str = "/") -> dict:
         known = re.findall(r"'?([\w.-]+@[\w.-]+)'?", text(os.path.join(folder, "cluster_nodes.config")))
         nodes[name] = sorted(set(known))
     return {"nodes": nodes}
+
+
+def has_rabbitmq_3_10_data(home: str, root: str = "/") -> bool:
+    """RabbitMQ 4 writes no schema_version, and data that went through 3.11 has the feature flag feature_flags_v2."""
+    files = glob.glob(os.path.join(root, home.lstrip("/"), "mnesia", "*@*", "schema_version"))
+    return any("feature_flags_v2" not in text(f"{os.path.dirname(file)}-feature_flags") for file in files)
+
+
+def archived_postgresql(repository: str, stanza: str) -> str:
+    """The PostgreSQL version of a pgBackRest repository, or "". Its archives are named <version>-<serial number>."""
+    names = glob.glob("*-*", root_dir=os.path.join(repository, "archive", stanza))
+    found = [(int(match[2]), match[1]) for name in names if (match := re.fullmatch(r"(\d+)-(\d+)", name))]
+    return max(found)[1] if found else ""
 
 
 def redis(data: str, root: str = "/") -> dict:

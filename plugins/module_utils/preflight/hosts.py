@@ -11,8 +11,8 @@ from .capacity import agents, cpus, memory
 from .clock import certain_difference, reference
 from .disk import disk, shared_disks
 from .model import is_address
-from .plan import POSTGRESQL_OF_DEBIAN
-from .variables import MIRRORING_REMEDY, RABBITMQ_OF_DEBIAN
+from .releases import POSTGRESQL_OF_DEBIAN, RABBITMQ_OF_DEBIAN
+from .variables import MIRRORING_REMEDY
 
 SUPPORTED_RELEASES = ("12", "13")
 ADOPT = "Remove the host from the group, or move the existing data to another directory"
@@ -51,6 +51,20 @@ def architecture(name: str, plan: Plan, state: State) -> list[Problem]:
             "collection builds only for x86_64.",
             f"host {name}, groups {name_list(plan['groups'])}",
             "Use an x86_64 host, or supply your own builds (runtime_artifact_file with runtime_artifact_sha256, and agent_image).",
+        )
+    ]
+
+
+def runtime_archive(name: str, plan: Plan, state: State) -> list[Problem]:
+    """The archive has compiled modules for the Python of one Debian release."""
+    file, release = plan.get("runtime_file", ""), state["release"]["release"]
+    if not any(f"-debian{other}-" in file for other in SUPPORTED_RELEASES if other != release):
+        return []
+    return [
+        Problem(
+            f"runtime_artifact_file is {file}, but {name} runs Debian {release}.",
+            f"host {name}, variable runtime_artifact_file",
+            f"Set the file and its checksum to those of a build for Debian {release}, or remove both settings.",
         )
     ]
 
@@ -297,6 +311,7 @@ def downloads(name: str, plan: Plan, state: State) -> list[Problem]:
 HOST_RULES = (
     release,
     architecture,
+    runtime_archive,
     own_address,
     memory,
     workload.models,

@@ -77,6 +77,7 @@ SETTINGS: dict[str, Any] = {
     "preflight_disk_required_mb": 2048,
     "preflight_clock_skew_limit_seconds": 2,
     "preflight_accept_existing_data": [],
+    "preflight_accept_mixed_releases": [],
     "preflight_accept_ports": [],
     "preflight_accept_downloads": [],
 }

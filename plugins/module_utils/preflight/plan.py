@@ -9,9 +9,6 @@ from . import application_demand, capacity, disk, kong
 from .model import Host, Inventory
 from .variables import mirroring_asked_by
 
-#: PostgreSQL that a Debian release ships.
-POSTGRESQL_OF_DEBIAN = {"12": "15", "13": "17"}
-
 
 def ports_of(inventory: Inventory, host: Host) -> list[dict[str, Any]]:
     """Ports that the host's roles listen on, with the names of the daemons that may hold them."""
@@ -155,6 +152,7 @@ def plan(inventory: Inventory, host: Host) -> dict[str, Any]:
         **capacity.plan(inventory, host),
         **application_demand.plan(inventory, host),
         "amd64_only": amd64_only(inventory, host),
+        "runtime_file": str(host.values.get("runtime_artifact_file") or "") if "runtime" in host.roles else "",
         "kong_default_package": kong.uses_default_package(host),
         "disk_mb": int(host.get("preflight_disk_required_mb", inventory.setting("preflight_disk_required_mb"))),
         "installation_mb": disk.installation_mb(inventory, host),

@@ -18,6 +18,7 @@ from ..workers.autoscaler_rules import WORKERS, ServiceRules, WrongRules, parse_
 from .known import CALLED_ROLES, GATEWAY_VARIABLES, KNOWN_ROLES, ROLE_CHOICES
 from .model import NEVER_EMPTY, PLATFORM_VARIABLES, SETTINGS, Host, Inventory, owning_role
 from .passwords import unreadable
+from .releases import RABBITMQ_OF_DEBIAN
 
 SECRET_NAME = re.compile(
     r"(^|_)(password|passphrase|secret|token|cookie|gossip_key|encryption_key|secret_key|credential)s?$|^gateway_api_key$"
@@ -95,7 +96,6 @@ MIRRORING_REMEDY = (
 )
 
 #: Debian release -> RabbitMQ that it ships.
-RABBITMQ_OF_DEBIAN = {"12": "3.10", "13": "4.0"}
 
 
 def ansible_version(inventory: Inventory) -> list[Problem]:

@@ -209,3 +209,15 @@ argument_specs:
         description: Consul's management token.
         type: str
         no_log: true
+
+  versions:
+    short_description: Read which versions of PostgreSQL and Redis wrote the backups in the bucket
+    description: Runs on the controller, and changes nothing.
+    options:
+      offsite_bucket: *offsite_bucket
+      offsite_access_key_id: *offsite_access_key_id
+      offsite_secret_key: *offsite_secret_key
+      offsite_password: *offsite_password
+      offsite_postgresql_stanza: *offsite_postgresql_stanza
+      offsite_fetch_until: *offsite_fetch_until
+      offsite_fetch_skip: *offsite_fetch_skip

@@ -17,7 +17,7 @@ ollama_client_groups: [agents]
 ollama_parallel: 0
 ollama_parallel_maximum: 0
 ollama_memory_percent: "{{ 'ollama' | sutazai.platform.memory_percent(alone_percent=80) }}"
-ollama_memory_max_percent: "{{ [100 - (group_names | default([]) | sutazai.platform.stores_memory_percent), ollama_memory_percent | int] | max }}"
+ollama_memory_max_percent: "{{ [100 - (group_names | default([]) | sutazai.platform.stores_memory_percent), [ollama_memory_percent | int, 100] | min] | max }}"
 ollama_queue_maximum: 100
 ollama_queue_seconds: "{{ platform_model_deadline_seconds | default(900) | int }}"
 ollama_answer_seconds: "{{ platform_model_deadline_seconds | default(900) | int }}"

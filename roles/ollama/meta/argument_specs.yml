@@ -173,7 +173,7 @@ argument_specs:
           Memory limit of the systemd unit, as a percentage of the host's memory. V(100) means no limit. The default is what the percentages of the
           host's data stores leave, but at least O(main:ollama_memory_percent).
         type: int
-        default: "{{ [100 - (group_names | default([]) | sutazai.platform.stores_memory_percent), ollama_memory_percent | int] | max }}"
+        default: "{{ [100 - (group_names | default([]) | sutazai.platform.stores_memory_percent), [ollama_memory_percent | int, 100] | min] | max }}"
       ollama_queue_maximum:
         description: Maximum number of queued requests. Further requests get HTTP 429 immediately, and the worker tries another host.
         type: int

@@ -60,8 +60,8 @@ patroni         __patroni_consul_policies  key_prefix service/postgresql/ {
 pgbouncer       auth.sql.j2            SET search_path = pg_catalog; REVOKE ALL ON FUNCTION pgbouncer.get_auth(text) FROM PUBLIC
 haproxy         haproxy.cfg.j2         ssl-min-ver TLSv1.2; ca.crt verify required default-server; deny unless { src
 consul          __consul_server_policies  agent_prefix { policy = read }; node_prefix { policy = read }; service_prefix { policy = read }
-redis           unit.conf.j2           TimeoutStartSec=infinity
-patroni         unit.conf.j2           OOMScoreAdjust=-900; PG_OOM_ADJUST_FILE=/proc/self/oom_score_adj PG_OOM_ADJUST_VALUE=0
+redis           unit.conf.j2           TimeoutStartSec=infinity; OOMScoreAdjust=-500; OOMPolicy=continue
+patroni         unit.conf.j2           OOMPolicy=continue; OOMScoreAdjust=-900; PG_OOM_ADJUST_FILE=/proc/self/oom_score_adj PG_OOM_ADJUST_VALUE=0
 pgbouncer       unit.conf.j2           StartLimitIntervalSec=0
 docker          unit.conf.j2           StartLimitIntervalSec=0; RestartSec=2
 application_network  application_network_encrypted  true

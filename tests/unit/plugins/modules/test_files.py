@@ -91,6 +91,7 @@ def test_parent_directories_can_be_traversed_whatever_the_umask(tmp_path, umask)
         ("# A comment\n[Unit]\nStartLimitIntervalSec=0\n[Service]\nRestartSec=2\nOOMScoreAdjust=-500\n", True, False),
         ("[Service]\nRestartSec=2\nOOMScoreAdjust=-500\n", False, True),
         ("[Service]\nOOMScoreAdjust=-500\nCPUWeight=500\n", True, False),
+        ("[Service]\nOOMScoreAdjust=-500\nOOMPolicy=continue\n", True, False),
         ("[Service]\nOOMScoreAdjust=-400\n", True, True),
         ("[Service]\nOOMScoreAdjust=-500\nEnvironment=A=1\n", True, True),
         ("[Unit]\nOOMScoreAdjust=-500\n", True, True),
@@ -114,3 +115,9 @@ def test_a_unit_change_that_needs_only_daemon_reload_causes_no_restart(
 def test_only_unit_files_are_exempt_from_restarts():
     assert unit_files.needs_only_daemon_reload("/etc/systemd/system/docker.service.d/sutazai.conf", "# a", "# b")
     assert not unit_files.needs_only_daemon_reload("/etc/redis/redis.conf", "# a", "# b")
+
+
+@pytest.mark.parametrize(("added", "enough"), [("OOMScoreAdjust=-500", True), ("OOMScoreAdjust=-500\nUser=b", False)])
+def test_the_first_oom_score_waits_for_the_next_start(added, enough):
+    before = "[Service]\nUser=a\n"
+    assert unit_files.needs_only_daemon_reload("/etc/systemd/system/a.service", before, before + added) is enough
