@@ -21,10 +21,9 @@
       sutazai.platform.release_info: *paths
       vars: {__its: "{{ hostvars[item] }}"}
       delegate_to: "{{ item }}"
-      loop: "{{ ansible_play_hosts_all | sutazai.platform.release_peers(groups) }}"
+      loop: "{{ ansible_play_hosts_all | sutazai.platform.release_peers(groups) if inventory_hostname == ansible_play_hosts[0] else [] }}"
       register: __release_peers
-      ignore_unreachable: true
-      run_once: true # noqa: run-once[task] the same for all hosts
+      ignore_unreachable: true # with run_once, an unreachable member would still end the run
 
     - name: Fail if a Debian release does not match the clusters, the data or the backups
       ansible.builtin.assert:
@@ -34,7 +33,7 @@
       run_once: true # noqa: run-once[task] one result for all hosts
       vars:
         __brokers: "{{ groups['rabbitmq'] | default([]) }}"
-        __peers: "{{ __release_peers.results | default([]) }}"
+        __peers: "{{ ansible_play_hosts_all | map('extract', hostvars) | map(attribute='__release_peers.results', default=[]) | flatten }}"
         __problems: >-
           {{ ansible_play_hosts_all | sutazai.platform.release_problems(
                groups=groups,

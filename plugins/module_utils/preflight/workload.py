@@ -13,7 +13,7 @@ from typing import Any
 
 from ..common.problems import Problem, name_list
 from ..ollama import sizing
-from ..redis.applications import instances
+from ..redis.applications import server_options
 from ..redis.memory import size_bytes
 from ..workers import model_slots
 from .application_demand import active_hosts
@@ -104,8 +104,12 @@ def _applications_mb(inventory: Inventory, host: Host) -> dict[str, int]:
     present = [application for application in inventory.applications if application["state"] == "present"]
     found = {}
     if present and "application_redis" in host.roles:
-        servers = instances(present, _whole(host, "application_redis_maxmemory_bytes"))["present"].values()
-        limits = [size_bytes(server["options"]["maxmemory"]) for server in servers]
+        default = max(_whole(host, "application_redis_maxmemory_bytes"), MIB)  # the role rejects a lower value
+        limits = [
+            size_bytes(server_options(store, each["settings"].get("redis") or {}, default)["maxmemory"])
+            for each in present
+            if (store := each["stores"].get("redis"))
+        ]
         found["application_redis"] = sum(int(REDIS_OVERHEAD * each / MIB) + REDIS_AND_SENTINEL_MB for each in limits)
     if "application_postgresql" in host.roles:
         found["application_postgresql"] = POOLER_MB * sum("postgresql" in each["stores"] for each in present)

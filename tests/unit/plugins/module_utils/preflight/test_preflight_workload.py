@@ -68,6 +68,22 @@ def test_a_model_of_unknown_size_is_named(needs: dict[str, Any]) -> None:
     assert judged(needs, 0) == [(True, "The memory budget of a omits the model small, whose size is not known yet.")]
 
 
+def test_ollama_describes_an_installed_model(monkeypatch: pytest.MonkeyPatch) -> None:
+    shown = model_files.shown(io.BytesIO(gguf()))
+    responses = {"tags": {"models": [{"name": "small:latest", "size": 7}]}, "show": shown}
+    monkeypatch.setattr(model_files.api, "read", lambda url, body=None: responses[url.rpartition("/")[2]])
+    assert model_files.measure({"ollama": "small"}) == {"bytes": 7, "shown": {**shown, "tensors": None}}
+    assert model_files.measure({"ollama": "missing"}) == {}
+
+
+def test_the_plan_names_the_artifacts_of_the_role() -> None:
+    models = [{"name": "a:1", "sha256": "0"}, {"name": "b:2", "files": {"w/model.safetensors": "0"}}]
+    host = Host("a", roles=("ollama",), values={"ollama_models": models})
+    planned = workload.plan(Inventory(), host)["model_servers"]["ollama"]["models"]
+    files = Role("ollama", {"ollama_models": models}).value("__ollama_files")
+    assert [model["artifacts"] for model in planned] == [[f"model-{file['name']}"] for file in files]
+
+
 def test_a_damaged_file_has_no_size(tmp_path: Path) -> None:
     for content, known in ((gguf(), True), (gguf()[:-3], False), (gguf()[:24] + b"\xff" * 8, False)):
         (tmp_path / "model").write_bytes(content)
@@ -89,7 +105,7 @@ def test_applications_count_with_their_stores() -> None:
         amounts = {"reservations": {"memory_bytes": reservation * MIB}, "limits": {"memory_bytes": limit * MIB}}
         return {"swarm": {"mode": mode, "replicas": 4, **amounts}}
 
-    redis = {"arguments": ["--maxmemory", "1gb"], "server_port": 1, "password": "a", "client_password": ""}
+    redis = {"arguments": ["--maxmemory", "1gb"]}
     shop = {"name": "shop", "state": "present", "settings": {}, "stores": {"redis": redis, "postgresql": {}}}
     shop["services"] = [service("replicated", 100, 900), service("global", 0, 50), service("job", 800, 0)]
     roles = ("application_redis", "application_postgresql", "application_proxy")
