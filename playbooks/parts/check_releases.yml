@@ -3,7 +3,8 @@
 - name: Check the hosts' Debian releases
   # No host matches once the check has run, or if the caller checks only the inventory. hostvars is undefined before a run's first play.
   hosts: >-
-    {{ [] if __preflight_hosts | default('all') == [] or (hostvars | default({})).values() | selectattr('__release_host', 'defined') | list else 'all' }}
+    {{ [] if __preflight_hosts | default('all') == [] or (hostvars | default({})).values() | selectattr('__release_host', 'defined') | list
+       else 'all' | sutazai.platform.existing_groups(groups) }}
   become: true
   gather_facts: false
   any_errors_fatal: false # an unreachable host would end the run. The last task fails all hosts

@@ -76,7 +76,7 @@ def peers(groups: Groups, play: Collection[str]) -> list[str]:
     found = []
     for name, _members, leaving in _clusters(groups, play):
         for hosts in (*(groups[group] for group in CLUSTERS[name].groups), leaving):
-            found += [host for host in hosts if host not in play][:PEERS]
+            found += [host for host in hosts if host not in (*play, *groups.get("platform_down", ()))][:PEERS]
     return list(dict.fromkeys(found))
 
 

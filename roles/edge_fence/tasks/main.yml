@@ -15,7 +15,7 @@
       - {path: /run/sutazai-edge-fence, state: directory, mode: "0755"}
       - {path: "/run/sutazai-edge-fence/{{ edge_fence_unit }}", content: ""}
       - {path: "/etc/systemd/system/{{ edge_fence_unit }}.service.d", state: directory, mode: "0755"}
-      - path: "/etc/systemd/system/{{ edge_fence_unit }}.service.d/edge-fence.conf"
+      - path: "/etc/systemd/system/{{ edge_fence_unit }}.service.d/sutazai-edge-fence.conf"
         content: "{{ lookup('sutazai.platform.template', 'unit.conf.j2') }}"
 
 - name: Note that the unit is current
