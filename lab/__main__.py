@@ -209,10 +209,10 @@ def write_variables(
     if not settings.installed and variables.write_secrets(settings.secrets_file):
         console.note(f"generated secrets: {settings.secrets_file.relative_to(settings.checkout)}")
     settings.state.mkdir(mode=0o700, exist_ok=True)
+    settings.api_key_file.parent.mkdir(mode=0o700, exist_ok=True)  # an inventory from the bucket lacks it
     settings.control_path_directory.mkdir(parents=True, exist_ok=True, mode=0o700)
     values = {
         **variables.overrides(),
-        "platform_state_directory": str(settings.state),
         "lab_name": settings.name,
         "lab_directory": str(settings.directory),
         "lab_subnet": str(settings.subnet),
@@ -224,6 +224,9 @@ def write_variables(
         **builds.variables(ready),
         **more,
     }
+    if not settings.state_in_inventory:
+        values["platform_state_directory"] = str(settings.state)
+        values["platform_api_key_file"] = str(settings.api_key_file)
     if settings.installed:
         installed.write_variables(settings, values)
     else:

@@ -67,7 +67,19 @@ class Settings:
 
     @property
     def state(self) -> Path:
+        if self.state_in_inventory:
+            return self.inventory / ".state"
         return (self.project if self.installed else self.directory) / "state"
+
+    @property
+    def state_in_inventory(self) -> bool:
+        """An inventory from an earlier release keeps its state directory."""
+        main = self.group_vars / "main.yml"
+        return self.installed and (not main.exists() or "sutazai.platform.state_directory" in main.read_text("utf-8"))
+
+    @property
+    def api_key_file(self) -> Path:
+        return self.state / ("local/api-key" if self.state_in_inventory else "api-key")
 
     @property
     def secrets_file(self) -> Path:

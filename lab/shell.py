@@ -37,8 +37,7 @@ def exports(settings: Settings) -> list[str]:
         "PLATFORM_CA": str(settings.state / "pki" / "ca.crt"),
     }
     # The shell reads the key, so that the key is never printed.
-    key_file = settings.state / "api-key"
-    key = f"$(cat {shlex.quote(str(key_file))})" if values["PLATFORM_URL"] else ""
+    key = f"$(cat {shlex.quote(str(settings.api_key_file))})" if values["PLATFORM_URL"] else ""
     return [
         f'export PATH={shlex.quote(str(Path(sys.executable).parent))}:"$PATH"',
         *(f"export {name}={shlex.quote(value)}" for name, value in values.items()),

@@ -41,8 +41,9 @@
                else 'It has ' ~ __hosts | length ~ ' hosts: ' ~ __hosts | join(', ') ~ '.' if __hosts else '' }}
           - >-
             {{ 'Its secrets are encrypted with the vault password of this run.' if __new_inventory.encrypted
-               else 'Its secrets are not encrypted, and only you can read them. To encrypt them: ansible-vault encrypt '
-                    ~ (__new_inventory.path ~ '/group_vars/all/vault.yml') | quote }}
+               else 'Its secrets are not encrypted, so only you can read them, and Git ignores them. To share them, delete group_vars/all/.gitignore '
+                    ~ 'after you run: ansible-vault encrypt ' ~ (__new_inventory.path ~ '/group_vars/all/vault.yml') | quote }}
+          - Keep the inventory in Git, with its directory .state, in which the installation creates the CA.
           - >-
             {{ 'It has no monitoring. To add it, see the end of hosts.yml.'
                if __complete and 'monitoring' not in __new_inventory.groups else '' }}

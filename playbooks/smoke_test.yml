@@ -16,7 +16,9 @@
     __own_certificate: "{{ haproxy_tls_cert_file is defined or __urls[0] | urlsplit('hostname') in haproxy_acme_names | default([]) }}"
     __task: {tenant_id: 1, agent_id: smoke-test, prompt: "What is the capital of France?"}
     __key: "{{ gateway_api_key | default('') }}"
-    __key_file: "{{ platform_api_key_file | default('', true) | expanduser if __key else '' }}"
+    __key_path: "{{ platform_api_key_file | default('', true) | expanduser if __key else '' }}"
+    # A clone of the inventory lacks the file's directory, and gets no plain copy of the key.
+    __key_file: "{{ __key_path if (__key_path | dirname or '.') is directory else '' }}"
     __ca_file: "{{ pki_state_directory | default(platform_state_directory ~ '/pki') | expanduser }}/ca.crt"
   tasks:
     - name: Skip the smoke test if it is disabled or the run is in check mode

@@ -6,10 +6,12 @@ from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleActionFail
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.sutazai.platform.plugins.module_utils.builds import catalog, store
 from ansible_collections.sutazai.platform.plugins.module_utils.bundle import artifact as artifact_lib
 from ansible_collections.sutazai.platform.plugins.module_utils.bundle import checksums, download, sources
 from ansible_collections.sutazai.platform.plugins.module_utils.bundle import file as bundle_file
+from ansible_collections.sutazai.platform.plugins.plugin_utils import inventory_state
 from ansible_collections.sutazai.platform.plugins.plugin_utils.bundle_action import BundleAction
 
 Values = dict[str, Any]
@@ -22,8 +24,11 @@ def proxy_of(arguments: Values) -> dict[str, str]:
 class ActionModule(BundleAction):
     def perform(self, task_vars: Values) -> Values:
         arguments = {key: value for key, value in self._task.args.items() if key != "local_file"}
+        reuse = boolean(arguments.pop("reuse_build", False))
         try:
             if arguments.get("build"):
+                if reuse and (kept := self._kept_build(arguments, task_vars)):
+                    return kept
                 arguments.update(self._built(arguments, task_vars))
                 if not arguments["sha256"]:
                     return {"changed": True, "msg": f"{arguments['file']} would be built and installed."}
@@ -42,11 +47,22 @@ class ActionModule(BundleAction):
         remote = self.upload(str(Path(arguments["directory"]) / arguments["file"]))
         return {**result, **self._execute_module(module_args={**arguments, "local_file": remote}, task_vars=task_vars)}
 
+    def _kept_build(self, arguments: Values, task_vars: Values) -> Values:
+        """The module's result if the host needs no file from the controller, or {}."""
+        if arguments.get("bundle") or arguments["build"] not in catalog.NAMES:
+            return {}
+        directory = str(sources.build_directory(arguments.get("build_directory") or ""))
+        options = {"file": catalog.file_name(arguments["build"]), "directory": directory, "reuse_build": True}
+        result: Values = self._execute_module(module_args={**arguments, **options}, task_vars=task_vars)
+        return {} if result.get("needs_file") else result
+
     def _checksum(self, arguments: Values, local: Path | None) -> str:
         """A bundle's manifest has the checksum that was pinned when the bundle was made."""
         name, version, file = (str(arguments.get(key) or "") for key in ("name", "version", "file"))
         pin = checksums.pin_path(arguments.get("checksum_directory") or "", name, version, file)
         save = not self._task.check_mode
+        if save and inventory_state.NAME in pin.parts and not pin.exists():
+            self._display.warning(f"The controller pins a new checksum. Commit {pin} with the inventory.")
         if arguments.get("bundle") and not local:
             return checksums.resolve(
                 pin, lambda: checksums.of_bundled_file(arguments["bundle"], file, version), save=save

@@ -13,6 +13,7 @@ from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible_collections.sutazai.platform.plugins.module_utils.bundle import new_inventory, topology
 from ansible_collections.sutazai.platform.plugins.module_utils.common import directories, durable
+from ansible_collections.sutazai.platform.plugins.plugin_utils import inventory_state
 
 COLLECTION = os.path.dirname(os.path.dirname(os.path.dirname(os.path.realpath(__file__))))
 EXAMPLE = os.path.join(COLLECTION, "examples", "inventory")
@@ -82,6 +83,12 @@ class ActionModule(ActionBase):
                     self._put(os.path.join(work, os.path.dirname(source), "vault.yml"), self._vault(text), 0o600)
                 else:
                     self._put(os.path.join(work, source), text.encode(), 0o644)
+            state = os.path.join(work, inventory_state.NAME)
+            self._put(os.path.join(state, ".gitignore"), inventory_state.GITIGNORE.encode(), 0o644)
+            os.mkdir(os.path.join(state, inventory_state.LOCAL), 0o700)
+            if not self._loader._vault.secrets:
+                ignore = os.path.join(work, inventory_state.VAULT.with_name(".gitignore"))
+                self._put(ignore, inventory_state.VAULT_GITIGNORE.encode(), 0o644)
             durable.replace(work, path)
         finally:
             shutil.rmtree(work, ignore_errors=True)

@@ -49,6 +49,13 @@ options:
     type: str
     default: ""
     version_added: "0.2.0"
+  reuse_build:
+    description:
+      - Whether the host keeps an installed O(build) of the same source, so that the controller needs no build. Ignored with O(bundle).
+      - If O(sha256) is set, the installed build must have that checksum.
+    type: bool
+    default: false
+    version_added: "0.3.0"
   checksum_url:
     description:
       - HTTPS URL of the publisher's checksum file, or of a release in GitHub's API. If O(sha256) is empty, the
@@ -222,6 +229,11 @@ def download(url, base, timeout, set_by):
 def run(module, result):
     p = module.params
     sha256 = lib.plain_sha256(p["sha256"])
+    if p["reuse_build"] and not sha256:
+        directory = os.path.join(p["root"], p["name"], p["version"])
+        if not (sha256 := lib.installed_sha256(directory, p["file"], p["member"] or p["file"])):
+            result.update(changed=True, needs_file=True)
+            return
     on_controller = os.path.join(p["directory"], p["file"]) if p["directory"] else p["bundle"]
     problems = lib.check_input(
         p["name"],
@@ -292,6 +304,7 @@ def main():
             "directory": {"type": "str", "default": ""},
             "build": {"type": "str", "default": ""},
             "build_directory": {"type": "str", "default": ""},
+            "reuse_build": {"type": "bool", "default": False},
             "checksum_url": {"type": "str", "default": ""},
             "checksum_directory": {"type": "str", "default": ""},
             "proxy": {"type": "str", "default": "", "no_log": True},

@@ -12,6 +12,7 @@ description:
   - With O(hosts), the inventory is ready to use. Several components then run on each host.
   - Without O(hosts), the inventory is a copy of the large example, in which each component has dedicated hosts.
   - If the run has a vault password (C(--ask-vault-pass) or C(--vault-password-file)), the secrets file is encrypted with it.
+    Otherwise, Git ignores that file.
   - Runs on the controller.
 options:
   path:

@@ -27,8 +27,9 @@ APPLICATIONS = KeyFile(
     "applications.key", "platform_applications_key", ("swarm_managers", "agents", "application_redis")
 )
 REMEDY = (
-    "Copy platform_state_directory from the controller that last changed the platform, or download it from the "
-    "backup bucket with the playbook restore_inventory (docs/incidents/troubleshooting.md#the-controller-lacks-a-key)."
+    "Copy platform_state_directory from the controller that last changed the platform, pull it from the inventory's "
+    "repository, or download it from the backup bucket with the playbook restore_inventory "
+    "(docs/incidents/troubleshooting.md#the-controller-lacks-a-key)."
 )
 
 

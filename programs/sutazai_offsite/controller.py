@@ -16,28 +16,57 @@ from .stores import stamp
 #: The marker is part of the state directory, so a restored directory may upload again and a new one may not.
 MARKER = "offsite.owner"
 UNWANTED = shutil.ignore_patterns(".git", "__pycache__", ".venv")
+#: The name of a state directory inside the inventory, and its .gitignore, as in plugins/plugin_utils/inventory_state.py.
+IN_INVENTORY = ".state"
+GITIGNORE = """\
+# Commit the CA, whose key is encrypted, the pinned checksums and the bucket's marker. Other files stay on this controller.
+/*
+!/.gitignore
+!/pki/
+!/pki/*ca.crt
+!/pki/*ca.key
+!/checksums/
+!/offsite.owner
+.lock
+*.partial
+"""
+#: Playbooks create these files again. A clone lacks them, and must not upload a new snapshot for that reason.
+NOT_IN_CLONES = shutil.ignore_patterns("builds", "api-key", "local", ".lock", "*-report.md", "*-trail.jsonl", "*.html")
+
+
+def unwanted(directory: str, names: list[str]) -> set[str]:
+    return UNWANTED(directory, names) | (NOT_IN_CLONES(directory, names) if is_state(Path(directory)) else set())
+
+
+def is_state(directory: Path) -> bool:
+    """Whether `directory` is an inventory's state directory, or has the lock file of a pinned checksum."""
+    return directory.name == IN_INVENTORY or directory.match(f"{IN_INVENTORY}/checksums/*/*")
 
 
 def copy(source: Path, target: Path) -> None:
     """Follows symbolic links, because their targets are lost with the controller."""
     target.parent.mkdir(parents=True, exist_ok=True)
     if source.is_dir():
-        shutil.copytree(source, target, ignore=UNWANTED, dirs_exist_ok=True)
+        shutil.copytree(source, target, ignore=unwanted, dirs_exist_ok=True)
     else:
         shutil.copy2(source, target)
 
 
 def collect(settings: Settings, scratch: Path) -> None:
-    for path in Path(settings["state_directory"]).iterdir():
-        if path.name not in ("builds", "api-key"):  # site.yml creates them again
-            copy(path, scratch / "state" / path.name)
+    state = Path(settings["state_directory"])
+    if state.name == IN_INVENTORY:
+        copy(state, scratch / "state")
+    else:
+        for path in state.iterdir():
+            if path.name not in ("builds", "api-key"):  # site.yml creates them again
+                copy(path, scratch / "state" / path.name)
     for number, source in enumerate(map(Path, settings["inventories"]), 1):
         target = scratch / ("inventory" if number == 1 else f"inventory-{number}")
         if source.is_dir():
             copy(source, target)
         else:
             copy(source, target / source.name)
-            for name in ("group_vars", "host_vars"):
+            for name in ("group_vars", "host_vars", IN_INVENTORY):
                 if (source.parent / name).is_dir():
                     copy(source.parent / name, target / name)
     for path in map(Path, settings["paths"]):
@@ -61,7 +90,8 @@ def upload(settings: Settings) -> dict[str, Any]:
     if repository.claim(state / MARKER, "controller" in settings["take_over"]) == "held":
         raise Problem(
             f"Nothing was uploaded, because {repository.url} has the CA and inventory of another state directory than "
-            f"{state}. To restore that platform, run the playbook rebuild. For a new platform, use another "
+            f"{state}. If another controller manages this platform, get {MARKER} from its state directory. "
+            "To restore that platform, run the playbook rebuild. For a new platform, use another "
             "platform_backup_bucket. To let the old backups expire, add -e offsite_take_over=controller."
         )
     with tempfile.TemporaryDirectory() as scratch:
@@ -116,6 +146,8 @@ def fetch(settings: Settings, target: Path, only_state: bool) -> dict[str, Any]:
         source = files / "state" if only_state else files
         for path in (source, *source.rglob("*")) if os.geteuid() == 0 else ():
             os.lchown(path, 0, 0)
+        if only_state and target.name == IN_INVENTORY:  # a snapshot from before move_state has plain keys
+            (source / ".gitignore").write_text(GITIGNORE)
         source.chmod(0o700)
         os.replace(source, target)
     return {"changed": True, "backup": backup}

@@ -121,7 +121,8 @@ def test_rebuild(platform: Platform, monkeypatch: pytest.MonkeyPatch) -> None:
     shutil.rmtree(LOST, ignore_errors=True)
     LOST.mkdir(mode=0o700)
     (LOST / "proof").write_text(proof)
-    for path in (LAB.inventory, LAB.state, *LAB.project.glob("files")):
+    shutil.copy(LAB.state / "pki/ca.crt", LOST)
+    for path in (LAB.inventory, *LAB.project.glob("state"), *LAB.project.glob("files")):
         shutil.move(path, LOST)
 
     began = time.monotonic()
@@ -149,7 +150,7 @@ def test_the_rebuild_restored_the_earlier_data(platform: Platform) -> None:
     assert LOST.exists(), "Run test_rebuild first."
     ledger, first = clients(120), platform.group("consul_servers")[0]
     proof = (LOST / "proof").read_text()
-    assert (LAB.state / "pki/ca.crt").read_bytes() == (LOST / "state/pki/ca.crt").read_bytes()
+    assert (LAB.state / "pki/ca.crt").read_bytes() == (LOST / "ca.crt").read_bytes()
     assert first.run(f"{CONSUL_KV} get {proof}", platform.secret("platform_consul_management_token")).strip() == "1"
     assert proof in first.run("rabbitmqctl --quiet list_vhosts")
     assert on_master(platform, f"get {proof}") == "1"

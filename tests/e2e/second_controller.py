@@ -5,12 +5,13 @@ from __future__ import annotations
 import dataclasses
 import os
 import re
+import shutil
 import subprocess
 from pathlib import Path
 
 import pytest
 
-from lab import converge, settings
+from lab import bucket, converge, settings
 from tests.e2e.conftest import CHECKOUT, SOCKETS, Platform
 
 LAB = dataclasses.replace(settings.load(CHECKOUT), size="small")
@@ -27,7 +28,7 @@ def files(platform: Platform) -> set[tuple[str, str]]:
 )
 def test_a_second_controller_is_rejected_before_any_change(platform: Platform, tmp_path: Path, command: str) -> None:
     name, *options = command.split()
-    # The lab's inventory has an absolute path, where a user's inventory has this path below the home directory.
+    # An inventory from an earlier release has this path below the home directory.
     state = tmp_path / ".local/share/sutazai/lab"
     before = files(platform)
     done = subprocess.run(
@@ -51,3 +52,45 @@ def test_a_second_controller_is_rejected_before_any_change(platform: Platform, t
     assert not re.search(r"changed=[1-9]", output)
     assert not state.exists()
     assert before and files(platform) == before
+
+
+def test_site_from_a_fresh_clone_changes_nothing(platform: Platform, tmp_path: Path) -> None:
+    assert LAB.state_in_inventory, "This lab has the inventory of an earlier release. Create a new lab."
+    home, repository, clone = tmp_path / "home", tmp_path / "repository", tmp_path / "another path"
+    home.mkdir()
+    (tmp_path / "password").write_text("the-vault-password-of-this-test")
+    environment = {
+        **os.environ,
+        **converge.plain_environment(LAB),
+        "HOME": str(home),
+        "USER": "second",
+        "LOGNAME": "second",
+        "ANSIBLE_COLLECTIONS_PATH": str(clone / "collections"),
+        "ANSIBLE_SSH_CONTROL_PATH_DIR": SOCKETS,
+        "ANSIBLE_VAULT_PASSWORD_FILE": str(tmp_path / "password"),
+    }
+
+    def run(directory: Path, *command: str | Path) -> str:
+        options = {"cwd": directory, "env": environment, "umask": 0o077, "stdin": subprocess.DEVNULL}
+        done = subprocess.run(command, capture_output=True, text=True, check=False, **options)
+        assert done.returncode == 0, (done.stdout + done.stderr)[-3000:]
+        return done.stdout
+
+    shutil.copytree(LAB.project, repository, symlinks=True, ignore=shutil.ignore_patterns("__pycache__"))
+    (repository / "inventory/group_vars/all/.gitignore").unlink()
+    if not bucket.variables_file(LAB).exists():  # an edited inventory would be uploaded, which is a change
+        run(repository, "ansible-vault", "encrypt", "inventory/group_vars/all/vault.yml")
+    for command in ("init", "add --all", "commit --message=platform"):
+        run(repository, "git", "-c", "user.name=test", "-c", "user.email=test@example.com", *command.split())
+    run(tmp_path, "git", "clone", repository, clone)
+    assert not (clone / "inventory/.state/local").exists()
+
+    # The lab keeps its builds in a cache, which a second machine lacks.
+    builds = f"platform_build_directory={tmp_path / 'builds'}"
+    output = run(clone, "ansible-playbook", "sutazai.platform.site", "-i", "inventory", "-e", builds)
+    changed = [task for task in output.split("\nTASK ") if "\nchanged: " in task]
+    recap = dict(re.findall(r"^(\S+) +: ok=\d+ +changed=(\d+)", output, re.MULTILINE))
+    assert set(recap) >= set(platform.nodes) and set(recap.values()) == {"0"}, changed
+    assert not (tmp_path / "builds").exists()
+    assert "To do:" not in output
+    assert run(clone, "git", "status", "--porcelain", "--ignored", "inventory") == ""

@@ -52,13 +52,14 @@ def test_the_closing_message_of_site_leads_through_the_bastion(tmp_path: Path) -
         "--connection=local",
         "--start-at-task=Print how to connect",
         '--extra-vars={"__smoke_test": {"results": [{"json": {"output": "It is\\nParis.", "backend": "http"}}]}}',
-        "--extra-vars=platform_state_directory=/state",
         str(ROOT / "playbooks/smoke_test.yml"),
     )
     assert done.returncode == 0, done.stdout + done.stderr
+    state = tmp_path / "prod/.state"
     assert set(done.stdout.splitlines()) >= {
         "Response:        It is Paris. (backend: http)",
-        'curl --cacert /state/pki/ca.crt -H "Authorization: Bearer $(cat /state/api-key)" -d \'{"tenant_id": 1, '
+        f"To do:           {state} has the CA, but is in no Git repository. Commit it with the inventory.",
+        f'curl --cacert {state}/pki/ca.crt -H "Authorization: Bearer $(cat {state}/local/api-key)" -d \'{{"tenant_id": 1, '
         '"agent_id": "smoke-test", "prompt": "What is the capital of France?"}\' https://192.0.2.1/v1/tasks',
         "  ssh -N -L 8443:192.0.2.1:443 -o ProxyJump=jump@bastion.example admin@192.0.2.1",
         "Status page:     https://192.0.2.2:9090/user/, https://192.0.2.3:9090/user/",

@@ -252,3 +252,12 @@ def test_the_controller_is_restored_with_the_vault_password_alone(bucket: Bucket
     assert (tmp_path / "new/state/pki/ca.key").read_text() == "the key"
     assert (tmp_path / "new/inventory/hosts.yml").read_text() == (inventory / "hosts.yml").read_text()
     assert VAULT_PASSWORD not in uploaded.stdout + restored.stdout
+
+    # With the state inside the inventory, a copy at another path owns the repository, and has nothing new to upload.
+    (tmp_path / "new/state").rename(inventory / ".state")
+    variables["platform_state_directory"] = "{{ lookup('sutazai.platform.state_directory') }}"
+    (inventory / "hosts.yml").write_text(yaml.safe_dump({"all": {"hosts": {"a": local}, "vars": variables}}))
+    assert "changed=1" in play("parts/offsite/controller", f"-i{inventory}").stdout
+    play("restore_inventory", "-e", json.dumps({**given, "restore_directory": str(tmp_path / "second")}))
+    again = play("parts/offsite/controller", f"-i{tmp_path}/second/inventory")
+    assert again.returncode == 0 and "changed=0" in again.stdout, again.stdout + again.stderr

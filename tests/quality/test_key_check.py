@@ -20,7 +20,7 @@ NAMES = sorted(
 READ_ONLY = {
     **dict.fromkeys(("status", "status_agents", "status_backups", "status_edge"), "reports health"),
     **dict.fromkeys(("drift", "export", "read_clusters"), "reads the clusters' settings"),
-    **dict.fromkeys(("bundle", "new_inventory"), "connects to no host"),
+    **dict.fromkeys(("bundle", "move_state", "new_inventory"), "connects to no host"),
     **dict.fromkeys(("silence", "test_alert"), "only calls Alertmanager's API"),
     "application_logs": "prints logs",
     "preflight": "only reads, and must work in CI without keys",

@@ -14,3 +14,9 @@
         apply: {tags: offsite}
       when: platform_backup_bucket | default('') | length > 0
       tags: offsite
+
+    - name: Print a reminder to commit the state directory
+      ansible.builtin.debug:
+        msg: "{{ query('sutazai.platform.state_reminders') }}"
+      when: query('sutazai.platform.state_reminders') | length > 0
+      tags: offsite

@@ -107,6 +107,13 @@ def is_installed(directory: str, sha256: str, member: str) -> bool:
     return bool(status.st_mode & 0o111) and status.st_size == sizes.get(os.path.normpath(member), status.st_size)
 
 
+def installed_sha256(directory: str, file: str, member: str) -> str:
+    """The checksum of the installed file if it has that name, or "". A build's name has a hash of its inputs."""
+    receipt = read_receipt(directory)
+    sha256 = str(receipt.get("sha256", ""))
+    return sha256 if receipt.get("file") == file and is_installed(directory, sha256, member) else ""
+
+
 def require_space(directory, needed_bytes, what):
     """`needed_bytes` and a reserve must be free on the file system of `directory`."""
     free = shutil.disk_usage(directory).free

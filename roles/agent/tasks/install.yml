@@ -10,6 +10,7 @@
     artifact_file: "{{ agent_image_artifact_file }}"
     artifact_sha256: "{{ agent_image_artifact_sha256 }}"
     artifact_build: "{{ 'agent-image' if __agent_image_built else '' }}"
+    artifact_build_hosts: "{{ groups['swarm_managers'] | default([]) }}"
     artifact_destination: "{{ __agent_archive }}"
     artifact_keep_versions: "{{ agent_image_keep_versions }}"
   when: agent_image_source == 'artifact'

@@ -9,6 +9,8 @@ artifact_directory: "{{ platform_artifact_directory | default('', true) }}"
 artifact_build: ""
 artifact_build_directory: >-
   {{ platform_build_directory | default(platform_state_directory | default('') ~ '/builds' if platform_state_directory | default('', true) else '', true) }}
+artifact_reuse_builds: "{{ platform_state_directory | default('', true) | basename == '.state' }}"
+artifact_build_hosts: []
 artifact_checksum_url: ""
 artifact_checksum_directory: "{{ platform_state_directory | default('') ~ '/checksums' if platform_state_directory | default('', true) else '' }}"
 artifact_proxy: "{{ platform_download_proxy | default('', true) }}"

@@ -56,6 +56,16 @@ argument_specs:
         type: str
         description: >-
           Directory on the controller that stores builds. Defaults to C(platform_build_directory), or to C(builds) in C(platform_state_directory).
+      artifact_reuse_builds:
+        type: bool
+        description: >-
+          Whether hosts keep a deployed build of the same source, even if the controller has another build or none. Defaults to true if the state
+          directory is inside the inventory.
+      artifact_build_hosts:
+        type: list
+        elements: str
+        default: []
+        description: With C(artifact_reuse_builds), the trusted hosts from which the controller copies the agent image for a host that lacks it.
       artifact_checksum_url:
         type: str
         default: ""

@@ -13,7 +13,7 @@
       ansible.builtin.file:
         path: "{{ pki_state_directory }}"
         state: directory
-        mode: "0700"
+        mode: "{{ omit if __pki_in_git and pki_state_directory | expanduser is directory else '0700' }}"
       register: __pki_state
 
     - name: Create or validate the CA key
@@ -26,7 +26,7 @@
             curve: secp256r1
             passphrase: "{{ pki_ca_passphrase }}"
             cipher: auto
-            mode: "0600"
+            mode: "{{ 'u+r' if __pki_in_git and __pki_ca_key | expanduser is file else '0600' }}" # the module's default is 0600
             regenerate: fail
           register: __pki_ca_key_result
       rescue: # the module goes on to advise to force a new key, which would cut every host off
@@ -62,9 +62,14 @@
         selfsigned_not_before: "-1h"
         selfsigned_not_after: "+{{ pki_ca_validity_days }}d"
         ignore_timestamps: true
-        mode: "0644"
+        mode: "{{ omit if __pki_in_git and __pki_ca_certificate | expanduser is file else '0644' }}"
       register: __pki_ca_certificate_result
       when: __pki_ca_csr.csr is defined
+
+    - name: Print a reminder to commit the new CA # noqa: no-handler - a killed run would lose a handler
+      ansible.builtin.debug:
+        msg: Commit and push {{ pki_state_directory }}, even if this run fails. No other controller can manage the platform without it.
+      when: __pki_in_git and __pki_ca_certificate_result is changed
 
     - name: Read the CA certificate
       community.crypto.x509_certificate_info:

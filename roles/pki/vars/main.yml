@@ -1,6 +1,8 @@
 ---
 __pki_ca_key: "{{ pki_state_directory }}/ca.key"
 __pki_ca_certificate: "{{ pki_state_directory }}/ca.crt"
+# Git keeps no file modes, so the role accepts those of a clone. The key is encrypted.
+__pki_in_git: "{{ pki_state_directory | dirname | basename == '.state' }}"
 # Beside it, while one authority follows another: the one to come, and the one before. All of them are trusted.
 __pki_next_ca_key: "{{ pki_state_directory }}/next-ca.key"
 __pki_next_ca_certificate: "{{ pki_state_directory }}/next-ca.crt"

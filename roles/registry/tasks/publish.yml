@@ -10,6 +10,7 @@
     artifact_file: "{{ item.artifact_file | default('') }}"
     artifact_sha256: "{{ item.artifact_sha256 | default('') }}"
     artifact_build: "{{ item.build | default('') }}"
+    artifact_build_hosts: "{{ groups['registry'] | default([]) }}"
     artifact_destination: "{{ __registry_archive }}"
     artifact_keep_versions: 1 # the registry has those before it
   loop: "{{ __registry_images }}"

@@ -24,12 +24,12 @@ def make_lab(checkout: Path, size: str) -> Settings:
     """The files that `make lab` leaves for a small or trial lab."""
     lab = settings.load(checkout, {"SIZE": size})
     lab.group_vars.mkdir(parents=True)
-    lab.state.mkdir()
+    lab.api_key_file.parent.mkdir(parents=True)
     hosts = {name: {"lab_address_index": index} for name, index in installed.HOSTS[size].items()}
     for path in lab.host_files:
         path.write_text(yaml.safe_dump({"all": {"children": {"load_balancers": {"hosts": hosts}}}}))
     lab.generated_file.touch()
-    (lab.state / "api-key").write_text("the-key\n")
+    lab.api_key_file.write_text("the-key\n")
     combined.write(lab)
     return lab
 
@@ -106,7 +106,7 @@ def test_env_sets_up_a_shell_and_does_not_print_the_key(lab: Settings) -> None:
     assert found["ANSIBLE_CONFIG"] == str(lab.project / "defaults.cfg")
     assert found["ANSIBLE_COLLECTIONS_PATH"] == str(lab.project / "collections")
     assert found["PLATFORM_URL"] == "https://10.203.0.100"
-    assert found["PLATFORM_CA"] == str(lab.project / "state" / "pki" / "ca.crt")
+    assert found["PLATFORM_CA"] == str(lab.inventory / ".state" / "pki" / "ca.crt")
     assert found["API_KEY"] == "the-key"
 
 

@@ -49,7 +49,6 @@ def test_it_has_the_platforms_name():
     text = new_inventory.named((EXAMPLE / "group_vars/all/main.yml").read_text(), "berlin-1")
     values = yaml.safe_load(text)
     assert (values["platform_name"], values["platform_domain"]) == ("berlin-1", "berlin-1.example.com")
-    assert values["platform_state_directory"].endswith("/sutazai/berlin-1")
 
 
 @pytest.mark.parametrize("name", ["", "Berlin", "1st", "a b", "b/c", "a" * 32, "übung"])

@@ -19,13 +19,13 @@ platform_subnet: 10.20.0.0/24
 platform_vip: 10.20.0.60
 # Set platform_address and platform_failure_domain for each host in hosts.yml.
 
-# Directory on the controller for the internal CA's key and other persistent state. Back it up and restrict access: the key can issue certificates.
-platform_state_directory: "{{ lookup('env', 'HOME') }}/.local/share/sutazai/production"
+# The directory .state in this inventory has the internal CA, whose key is encrypted. Commit it (docs/operate/secrets.md#what-to-back-up).
+platform_state_directory: "{{ lookup('sutazai.platform.state_directory') }}"
 
 # The site playbook ends with a smoke test: one request through the whole platform.
-# It also writes gateway_api_key to platform_api_key_file on the controller. Set that to "" to write no file.
+# It also writes gateway_api_key to platform_api_key_file on the controller, if that file's directory exists. Git ignores .state/local.
 platform_smoke_test: true
-platform_api_key_file: "{{ platform_state_directory }}/api-key"
+platform_api_key_file: "{{ platform_state_directory }}/local/api-key"
 
 # The host firewall blocks everything except the platform's own traffic, SSH and the edge. See docs/start/planning.md#firewall.
 firewall_enabled: true

@@ -39,6 +39,8 @@ pgbackrest_cipher_passphrase: change-me-pgbackrest-cipher
 gateway_api_key: change-me-gateway-key-of-the-first-caller
 # The load balancers sign each request's identity with the first key. Agents accept every key in the list.
 platform_identity_keys: [change-me-identity-key-of-the-platform]
+# The applications' store passwords and the key of their backups are derived from this key. It cannot be rotated.
+platform_applications_key: change-me-key-of-the-platforms-applications
 agent_rabbitmq_password: change-me-agent-rabbitmq
 agent_redis_password: change-me-agent-redis
 celery_rabbitmq_password: change-me-celery-rabbitmq

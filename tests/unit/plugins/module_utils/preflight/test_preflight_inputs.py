@@ -249,6 +249,7 @@ def test_the_odd_passwords_that_the_lab_can_be_run_with(tmp_path):
     given = yaml.safe_load((ROOT / "tests/e2e/odd_passwords.yml").read_text(encoding="utf-8"))
     assert set(new_secrets()) - set(given) == {
         *("platform_consul_management_token", "consul_gossip_key", "platform_identity_keys"),
+        "platform_applications_key",
         *("gateway_api_key", "prometheus_probe_key", "grafana_admin_password", "qdrant_password"),
     }
     assert all(set(value) >= set("'\"%#$\\ ") for value in given.values())

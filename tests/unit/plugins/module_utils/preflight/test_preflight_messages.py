@@ -110,6 +110,7 @@ def collector_of(directory: pathlib.Path, facts: dict | None = None) -> Collecto
     loader = DataLoader()
     manager = InventoryManager(loader=loader, sources=[str(directory)])
     variables = VariableManager(loader=loader, inventory=manager)
+    variables._options_vars = {**variables._options_vars, "ansible_inventory_sources": [str(directory)]}  # as with -i
     for host, values in (facts or {}).items():
         variables.set_host_facts(host, values)
     task_vars = {
