@@ -88,7 +88,9 @@ def entries(*folders: str) -> Iterator[tuple[str, dict[str, Any]]]:
 
 def is_exposed(file: dict[str, Any]) -> bool:
     """Whether the group can write to the file, or other users have any access."""
-    return bool(int(file.get("mode", "0644"), 8) & 0o027)
+    # The role pki creates its files with this mode, and keeps the modes of a clone, where the CA's key is encrypted.
+    mode = re.sub(r"^\{\{ \S+ if __pki_in_git and .* else '(\d+)' \}\}$", r"\1", file.get("mode", "0644"))
+    return bool(int(mode, 8) & 0o027)
 
 
 def test_other_users_cannot_read_a_file_with_a_secret() -> None:
