@@ -233,10 +233,12 @@ def _make_one(name: str) -> str:
 
 
 def _secrets(inventory: Inventory, host: Host):
-    """Every secret of a host as (variable, path below it, value); lists of users are searched for their passwords."""
+    """Yields each secret of a host as (variable, path, value), including the passwords in lists of users."""
     for name, value in host.values.items():
         if name == "platform_identity_keys" and isinstance(value, list):
             yield from ((name, "", str(key)) for key in value)
+        elif name == "platform_applications_key" and str(value).startswith("change-me"):
+            yield name, "", str(value)  # only the placeholder is rejected, because a deployed key cannot be rotated
         elif isinstance(value, (dict, list)):
             for path, inner in _inner_secrets(value):
                 yield name, path, inner
