@@ -13,7 +13,7 @@ PAGE = CHECKOUT / "docs" / "playbooks.md"
 PLAYBOOKS = CHECKOUT / "playbooks"
 #: Each heading has the patterns of its playbooks. The first match counts.
 TASKS = {
-    "[Install](start/install.md)": "new_inventory preflight site smoke_test bundle",
+    "[Install](start/install.md)": "new_inventory preflight site smoke_test bundle uninstall",
     "[Run applications](run/deploy.md)": "applications application_release application_rollback application_exec application_logs usage",
     "[Check and monitor](operate/monitoring.md)": "status drift export silence test_alert failover_test",
     "[Maintain](operate/changes.md)": "rolling_* drain_host rotate_secrets move_state",
