@@ -154,3 +154,25 @@ def test_a_deletion_spares_the_messages_of_a_turn_that_is_being_written(database
         write(f"[{second}]")
         deletions[0].result()
     assert read(reading) == by_task([second])
+
+
+def test_the_size_budget_deletes_the_oldest_tasks_once_and_spares_other_rows(database, write, reading, caplog):
+    rows = [turn([chr(0x4E00 + number), "b"], tenant) for number, tenant in enumerate([700, 1700, 70_000] * 10)]
+    write(*messages_of(rows))
+    tasks = list(by_task(rows))[::-1]
+    backdate = "UPDATE {} SET created_at = created_at - %s * interval '1h' WHERE task_id = %s"
+    for hours, task in enumerate(tasks):
+        for name in reading.tables():
+            database.sql(backdate.format(name), hours, task)
+    database.sql(
+        "INSERT INTO agent_data (tenant_id, data, created_at) SELECT 5, '{}', '2001-01-01' FROM generate_series(1, 999)"
+    )
+    assert retention.delete_excess(reading, 10**9) == retention.delete_excess(reading, 150_000) == 0
+    assert "budget" not in caplog.text
+    deleted = retention.delete_excess(reading, 25_000)
+    assert 0 < deleted < 25 and f"deleted {deleted} rows" in caplog.text
+    assert {task for tenant in (700, 1700, 70_000) for task in read(reading, tenant)} == set(tasks[:-deleted])
+    assert retention.delete_excess(reading, 25_000) == 0, "the files are as large as before"
+    retention.delete_excess(reading, 1)
+    assert list(read(reading, 70_000)) == tasks[:1]
+    assert database.sql("SELECT count(*) FROM agent_data WHERE tenant_id = 5") == [(999,)]

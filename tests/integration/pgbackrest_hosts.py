@@ -15,7 +15,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.postgresql import
 
 from tests.integration.ports import free_ports
 from tests.integration.postgresql_server import Server, connect, installed
-from tests.unit.roles.rendering import Role
+from tests.unit.roles.rendering import ROLES, Role
 
 MEMBER = "postgresql-1"
 STANZA = "test"
@@ -130,6 +130,16 @@ class Host:
         )
         assert not check or done.returncode == 0, done.stdout + done.stderr
         return done
+
+    def install_programs(self, directory: Path, **settings: Any) -> dict[str, str]:
+        """Writes the programs of the repository's timers, and returns their units' environment."""
+        inventory = {**self.hosts.inventory, "inventory_hostname": self.name, "role_path": str(ROLES / "pgbackrest")}
+        role = Role("pgbackrest", inventory, **self.variables(), **settings)
+        for file in role.value("__pgbackrest_repository_files"):
+            if Path(file["path"]).parent == Path(role.value("__pgbackrest_gap_program")):
+                (directory / Path(file["path"]).name).write_text(file["content"])
+        variables = {name: str(value) for name, value in role.value("__pgbackrest_space_environment").items()}
+        return {**os.environ, **variables, "PGBACKREST_CONFIG": str(self.repository_configuration)}
 
     def segments(self) -> set[str]:
         """Names of the log's segments that the repository has."""

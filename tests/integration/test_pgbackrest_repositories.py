@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.integration.modules import ROOT, run_module
+from tests.integration.modules import run_module
 from tests.integration.pgbackrest_hosts import PYTHON, STANZA, Host, Hosts
 from tests.integration.postgresql_server import installed
 
@@ -100,12 +100,11 @@ def test_one_dies_and_then_the_other(hosts):
 
 
 def close_gap(host: Host, directory: Path) -> str:
-    for source in ("plugins/module_utils/postgresql/pgbackrest.py", "roles/pgbackrest/files/close-gap"):
-        shutil.copy(ROOT / source, directory)
+    environment = host.install_programs(directory)
     command = ["runuser", "--user=postgres", "--", PYTHON, directory / "close-gap", STANZA]
     done = subprocess.run(
         [*map(str, command), str(host.directory / f"repository/archive/{STANZA}"), str(host.directory / "gap")],
-        env={**os.environ, "PGBACKREST_CONFIG": str(host.configuration)},
+        env=environment,
         capture_output=True,
         text=True,
         check=False,

@@ -101,7 +101,7 @@ SUITES = {
     ),
     "stores": Suite(
         "Loopback: scaling, backups, recovery and migration of the data stores",
-        (*COLLECTION, "tests/integration", "tests/paced.py"),
+        (*COLLECTION, "tests/integration", "tests/paced.py", "runtime/src/sutazai_runtime/history"),
         LOOPBACK,
         lambda: [stages.loopback_tests("stores", "tests/integration")],
         (*dependencies.SERVERS, "patroni", "python3-pysyncobj"),

@@ -5,9 +5,14 @@ starts: the standard library only."""
 from __future__ import annotations
 
 import calendar
+import functools
+import itertools
 import json
 import os
 import re
+import resource
+import shutil
+import signal
 import subprocess
 import sys
 import time
@@ -19,6 +24,36 @@ ABOUT = ".about"  # what the backup holds, in JSON, beside it
 
 class Problem(Exception):
     """There is no backup; the text says why."""
+
+
+class NoSpace(Problem):
+    """The backup would use the disk's reserve."""
+
+
+class Space:
+    """The disk space that backups in a directory may use. Live stores may share the disk."""
+
+    def __init__(self, directory: str, reserve_bytes: int = 0, max_disk_percent: float = 0) -> None:
+        total = shutil.disk_usage(directory).total
+        self.directory = directory
+        self.reserve = reserve_bytes if reserve_bytes > 0 else min(total // 5, 10 * 2**30)
+        self.budget = max(int(total * max_disk_percent / 100), 0)
+
+    @classmethod
+    def configured(cls, directory: str) -> Space:
+        """Reads the settings from the unit's environment."""
+        reserve = int(os.environ.get("SUTAZAI_BACKUP_RESERVE_BYTES", "0"))
+        return cls(directory, reserve, float(os.environ.get("SUTAZAI_BACKUP_MAX_DISK_PERCENT", "0")))
+
+    def capacity(self) -> int:
+        """The free bytes above the reserve, which can be negative."""
+        return shutil.disk_usage(self.directory).free - self.reserve
+
+    def shortage(self) -> str:
+        return (
+            f"the disk of {self.directory} has {shutil.disk_usage(self.directory).free >> 20} MiB free, "
+            f"and backups must leave {self.reserve >> 20} MiB for the stores."
+        )
 
 
 def file_name(component: str, moment: float, suffix: str = "backup") -> str:
@@ -104,6 +139,8 @@ def run(command: Sequence[str], environment: dict[str, str] | None = None) -> st
         errors="replace",
         env={**os.environ, **(environment or {})},
     )
+    if done.returncode == -signal.SIGXFSZ or (done.returncode and "file too large" in done.stderr.lower()):
+        raise NoSpace(f"{os.path.basename(command[0])} exceeded the file size limit")
     if done.returncode != 0:
         said = " ".join((done.stderr.strip() or done.stdout.strip()).split())
         raise Problem(f"{os.path.basename(command[0])} exited with status {done.returncode}: {said or 'no output'}")
@@ -133,14 +170,40 @@ def take(
         flush(directory)
     finally:
         remove(partial)
+    return expire(directory, component, suffix, keep)[0]
+
+
+def expire(directory: str, component: str, suffix: str, keep: int, budget_bytes: int = 0) -> list[dict]:
+    """Deletes the backups beyond `keep` or the budget, but never the newest. Returns the others, newest first."""
     backups = found(directory, component, suffix)
+    if budget_bytes:
+        totals = itertools.accumulate(backup["size_bytes"] for backup in backups)
+        keep = min(keep, sum(total <= budget_bytes for total in totals))
+    keep = max(keep, 1)
     for backup in backups[keep:]:
         remove(backup["path"])
     kept = {backup["name"] for backup in backups[:keep]}
     for name in os.listdir(directory):
         if name.endswith(ABOUT) and name.removesuffix(ABOUT) not in kept:
             remove(os.path.join(directory, name))
-    return backups[0]
+    return backups[:keep]
+
+
+def make_within(size_bytes: int, make: Callable[[str], dict], path: str) -> dict:
+    """Calls `make` with a file size limit, which the kernel also enforces on its child processes."""
+    if size_bytes <= 0:
+        raise NoSpace
+    soft, hard = resource.getrlimit(resource.RLIMIT_FSIZE)
+    limit = size_bytes if soft == resource.RLIM_INFINITY else min(size_bytes, soft)
+    resource.setrlimit(resource.RLIMIT_FSIZE, (limit, hard))
+    try:
+        return make(path)
+    except (Problem, OSError) as error:
+        if os.path.exists(path) and os.path.getsize(path) >= limit:
+            raise NoSpace from error
+        raise
+    finally:
+        resource.setrlimit(resource.RLIMIT_FSIZE, (soft, hard))
 
 
 def flush(path: str) -> None:
@@ -157,12 +220,27 @@ def remove(path: str) -> None:
         os.unlink(path)
 
 
-def main(component: str, make: Callable[[str], dict], suffix: str = "backup") -> str:
-    """What the timer runs: PROGRAM DIRECTORY KEEP. Success and failure are a sentence for the journal each."""
+def main(component: str, make: Callable[[str], dict], suffix: str = "backup", copies: int = 1) -> str:
+    """Takes a backup for `PROGRAM DIRECTORY KEEP`, and returns a line for the journal.
+
+    `copies` is how many copies of the backup `make` has on disk at the same time.
+    """
     directory, keep = sys.argv[1], int(sys.argv[2])
     os.umask(0o077)
     try:
-        backup = take(directory, component, keep, make, suffix=suffix)
+        space = Space.configured(directory)
+        remove(os.path.join(directory, ".partial"))
+        # A lowered retention must free its space even if no further backup fits.
+        if space.capacity() <= copies * sum(each["size_bytes"] for each in found(directory, component, suffix)[:1]):
+            expire(directory, component, suffix, keep, space.budget)
+        limited = functools.partial(make_within, space.capacity() // copies, make)
+        backup = take(directory, component, keep, limited, suffix=suffix)
+        expire(directory, component, suffix, keep, space.budget)
+    except NoSpace as problem:
+        raise SystemExit(
+            f"No backup of {component} was taken, because it does not fit: {space.shortage()} "
+            "Free disk space, keep fewer backups, or lower backups_reserve_bytes."
+        ) from problem
     except (Problem, OSError) as problem:
         raise SystemExit(f"No backup of {component} was taken: {problem}") from problem
     return f"{backup['path']}: {backup['size_bytes']} bytes, {json.dumps(backup['about'])}"

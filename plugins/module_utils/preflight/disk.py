@@ -1,4 +1,4 @@
-"""The free disk space that a host needs: a fixed amount, and more until its large files are installed."""
+"""The free disk space that a host needs: a fixed amount, more until its large files are installed, and its budgets."""
 
 from __future__ import annotations
 
@@ -17,6 +17,13 @@ METRICS_BYTES_PER_HOST_AND_DAY = 12_700_000
 TRACE_BYTES = 10_000
 #: The rules of these roles reject a retention above this share of the file system.
 LARGEST_SHARE = {"prometheus": 0.9, "victoriametrics": 1.0}
+#: The budgets on one file system must add up to less than this share.
+BUDGETS_SHARE = 0.8
+#: Planning values: Debian, the programs, images, the smallest model and the journal; and the role patroni's max_wal_size.
+SYSTEM_MB = 8000
+WAL_MB = 4096
+#: The history's files also hold deleted rows until a vacuum.
+HISTORY_FILES_FACTOR = 1.5
 SETTING = "preflight_disk_required_mb"
 
 
@@ -33,7 +40,7 @@ def installation_mb(inventory: Inventory, host: Host) -> dict[str, int]:
 
 
 def retention(inventory: Inventory, host: Host) -> dict[str, dict[str, Any]]:
-    """By role, the data directory and the size that its retention permits."""
+    """By name, each growing directory and its limits, in `mb` or in `percent` of the disk. The smaller limit applies."""
     days, hours = (
         number(host, "victoriametrics_retention_days", default=0),
         number(host, "jaeger_retention_hours", default=0),
@@ -46,11 +53,40 @@ def retention(inventory: Inventory, host: Host) -> dict[str, dict[str, Any]]:
         "jaeger": (hours or 0) * 3600 * TRACE_BYTES,
         "otel_collector": (number(host, "otel_collector_queue_bytes", default=0) or 0) * queues,
     }
-    return {
-        role: {"directory": str(host.get(f"{role}_data_directory")), "mb": int(size) // 2**20}
+    stores: dict[str, dict[str, Any]] = {
+        role: {
+            "directory": str(host.get(f"{role}_data_directory")),
+            "mb": int(size) // 2**20,
+            "percent": _percent(host, f"{role}_retention"),
+        }
         for role, size in sizes.items()
         if size and role in host.roles
     }
+    return stores | _store_budgets(inventory, host) | {"system": {"directory": "/var/lib", "mb": SYSTEM_MB}}
+
+
+def _percent(host: Host, prefix: str) -> float:
+    return max(number(host, f"{prefix}_max_disk_percent", default=0) or 0, 0)
+
+
+def _store_budgets(inventory: Inventory, host: Host) -> dict[str, dict[str, Any]]:
+    history = max(
+        (_percent(each, "celery_history") for each in inventory.hosts.values() if "celery" in each.roles), default=0
+    )
+    stores: dict[str, dict[str, Any]] = {}
+    if "patroni" in host.roles:
+        directory = str(host.get("patroni_data_directory") or "/var/lib/postgresql")
+        stores["WAL"] = {"directory": directory, "mb": WAL_MB}
+        stores["history"] = {"directory": directory, "percent": history * HISTORY_FILES_FACTOR}
+    if "backup" in host.groups and (percent := _percent(host, "pgbackrest")):
+        # A new full backup is complete before the oldest one expires.
+        stores["pgbackrest"] = {
+            "directory": str(host.get("pgbackrest_repository_directory")),
+            "percent": percent + history,
+        }
+    if "redis" in host.roles:
+        stores["Redis backups"] = {"directory": "/var/backups/redis", "percent": _percent(host, "redis_backup")}
+    return stores
 
 
 def shared_disks(name: str, plan: dict[str, Any], state: dict[str, Any]) -> list[Problem]:
@@ -58,18 +94,20 @@ def shared_disks(name: str, plan: dict[str, Any], state: dict[str, Any]) -> list
     by_device: dict[tuple[int, int], dict[str, int]] = {}
     for role, store in plan.get("retention", {}).items():
         if found := state.get("file_systems", {}).get(store["directory"]):
-            by_device.setdefault((found["device"], found["size_mb"]), {})[role] = store["mb"]
+            limits = (store.get("mb", 0), int(store.get("percent", 0) * found["size_mb"] / 100))
+            if any(limits):
+                by_device.setdefault((found["device"], found["size_mb"]), {})[role] = min(filter(None, limits))
     return [
         Problem(
-            f"The monitoring data on {name} can grow to {sum(roles.values())} MB on a file system of {size} MB: "
+            f"The data on {name} can grow to {sum(roles.values())} MB on a file system of {size} MB: "
             + ", ".join(f"{role} {mb} MB" for role, mb in roles.items())
             + (". The figure for jaeger assumes one trace per second." if "jaeger" in roles else "."),
             f"host {name}",
-            "Lower the retention of these roles, or move a data directory to another disk (docs/start/planning.md).",
+            "Keep the sum below 80 %: lower these budgets or retentions, or move a data directory to another disk (docs/start/planning.md).",
             warning=not any(roles.get(role, 0) > share * size for role, share in LARGEST_SHARE.items()),
         )
         for (_device, size), roles in by_device.items()
-        if sum(roles.values()) > 0.9 * size
+        if sum(roles.values()) >= BUDGETS_SHARE * size and roles.keys() - {"system", "WAL"}
     ]
 
 

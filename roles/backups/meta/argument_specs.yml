@@ -52,6 +52,16 @@ argument_specs:
         description: Retention, as the number of backups to keep.
         type: int
         required: true
+      backups_max_disk_percent:
+        description: >-
+          Share of the disk above which the oldest backups are deleted. The newest backup always remains. With 0, only the number counts.
+        type: int
+        default: 0
+      backups_reserve_bytes:
+        description: >-
+          Free disk space that a backup must leave, or else it fails. V(0) means 20 % of the disk, up to 10 GiB.
+        type: int
+        default: 0
       backups_schedule:
         description: Backup schedule, as a systemd C(OnCalendar) expression.
         type: str

@@ -60,6 +60,7 @@ celery_history_password: ""
 celery_history_queue: history
 celery_history_writers: 2
 celery_history_retention_days: 0
+celery_history_max_disk_percent: 0
 celery_memory_store: chroma
 celery_memory_password: ""
 celery_memory_nodes: "{{ celery_history_nodes }}"

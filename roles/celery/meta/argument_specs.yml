@@ -321,6 +321,12 @@ argument_specs:
         description: Age at which recorded tasks are deleted from the history, in days. With 0, the history keeps all tasks.
         type: int
         default: 0
+      celery_history_max_disk_percent:
+        description: >-
+          Share of the smallest disk in the group C(postgresql) above which the oldest recorded tasks are deleted. The tables' files can be half as
+          large again. With 0, the size is not limited.
+        type: int
+        default: 0
       celery_memory_store:
         description:
           - Where agent memory is stored. New inventories set V(postgresql). With V(chroma) and no shards, agent memory is disabled.

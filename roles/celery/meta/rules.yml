@@ -50,3 +50,7 @@ rules:
     otherwise: celery_rabbitmq_nodes must not be empty. Add hosts to the group rabbitmq.
   - holds: "{{ celery_redis_nodes | length > 0 }}"
     otherwise: celery_redis_nodes must not be empty. Add hosts to the group redis.
+  - holds: "{{ 0 <= celery_history_max_disk_percent | int(-1) <= 80 }}"
+    otherwise: celery_history_max_disk_percent must be between 0 and 80, but is {{ celery_history_max_disk_percent }}.
+  - holds: "{{ celery_history_max_disk_percent | int == 0 or not __celery_history or groups['postgresql'] | default([]) | length > 0 }}"
+    otherwise: celery_history_max_disk_percent is {{ celery_history_max_disk_percent }}, but the group postgresql has no disk to measure. Set it to 0.

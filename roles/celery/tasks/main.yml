@@ -11,6 +11,9 @@
 - name: Count the model servers' slots
   ansible.builtin.import_tasks: model_slots.yml
   tags: [celery, celery_configure]
+- name: Derive the history's budget from the database hosts' disks
+  ansible.builtin.import_tasks: history_budget.yml
+  tags: [celery, celery_configure]
 - name: Configure the workers
   ansible.builtin.import_tasks: configure.yml
   tags: [celery, celery_configure]

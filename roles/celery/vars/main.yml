@@ -172,6 +172,9 @@ __celery_files:
   - path: /usr/local/sbin/sutazai-usage
     content: "{{ lookup('sutazai.platform.template', 'sutazai-usage.j2') }}"
     mode: "0755"
+__celery_history_max_bytes: >-
+  {{ ((__celery_database_disks | default({})).results | default([]) | map(attribute='stdout', default='') | map('int') | select | min | default(0))
+     * celery_history_max_disk_percent | int // 100 }}
 __celery_drop_ins: >-
   {%- set files = [] -%}
   {%- for worker in __celery_workers -%}

@@ -27,6 +27,8 @@ pgbackrest_diff_schedule: "Mon..Sat *-*-* 01:00"
 pgbackrest_incr_schedule: ""
 pgbackrest_retention_full: 4
 pgbackrest_retention_diff: 14
+pgbackrest_max_disk_percent: 0
+pgbackrest_reserve_bytes: 0
 pgbackrest_max_age_hours: 36
 pgbackrest_first_backup: true
 

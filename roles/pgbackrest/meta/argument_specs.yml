@@ -53,7 +53,7 @@ argument_specs:
         description: Port of pgBackRest's TLS server.
         type: int
         default: 8432
-      pgbackrest_repository_directory:
+      pgbackrest_repository_directory: &pgbackrest_repository_directory
         description: Directory of the repository on each repository host.
         type: path
         default: /var/lib/pgbackrest
@@ -115,6 +115,18 @@ argument_specs:
         description: Number of differential backups to retain.
         type: int
         default: 14
+      pgbackrest_max_disk_percent: &pgbackrest_max_disk_percent
+        description: >-
+          Share of the disk above which the oldest backups and their WAL expire before the retention ends. The newest full backup always remains.
+          A full backup starts early when new WAL exceeds a quarter of this budget. With 0, only the retention counts.
+        type: int
+        default: 0
+      pgbackrest_reserve_bytes: &pgbackrest_reserve_bytes
+        description: >-
+          Free disk space that a backup must leave, or else it fails. Below three quarters of it, the repository also rejects WAL.
+          V(0) means 20 % of the disk, up to 10 GiB.
+        type: int
+        default: 0
       pgbackrest_max_age_hours: &pgbackrest_max_age_hours
         description: Maximum age of the newest backup before the health check fails. V(0) disables the limit.
         type: int
@@ -168,6 +180,9 @@ argument_specs:
       pgbackrest_repository_hosts: *pgbackrest_repository_hosts
       pgbackrest_stanza: *pgbackrest_stanza
       pgbackrest_max_age_hours: *pgbackrest_max_age_hours
+      pgbackrest_repository_directory: *pgbackrest_repository_directory
+      pgbackrest_max_disk_percent: *pgbackrest_max_disk_percent
+      pgbackrest_reserve_bytes: *pgbackrest_reserve_bytes
       pgbackrest_backup_type:
         description: Type of the backup. If no full backup exists yet, V(incr) and V(diff) take a full backup.
         type: str

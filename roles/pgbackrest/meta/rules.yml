@@ -32,3 +32,5 @@ rules:
     otherwise: >-
       pgbackrest_postgresql_data_directory must not be below /home, /root or /run/user, which systemd hides from the service,
       but is {{ pgbackrest_postgresql_data_directory }}.
+  - holds: "{{ 0 <= pgbackrest_max_disk_percent | int(-1) <= 80 }}"
+    otherwise: pgbackrest_max_disk_percent must be between 0 and 80, but is {{ pgbackrest_max_disk_percent }}.

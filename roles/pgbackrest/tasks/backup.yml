@@ -2,7 +2,8 @@
 # On a repository host, one after the other: the database serves one backup at a time. Exit code 50 means that another one is running.
 - name: Take a pgBackRest backup
   ansible.builtin.command:
-    argv: "{{ __pgbackrest_repository_command + ['--type=' ~ pgbackrest_backup_type, '--log-level-console=warn', 'backup'] }}"
+    argv: "{{ __pgbackrest_backup_command + [pgbackrest_backup_type] }}"
+  environment: "{{ dict(__pgbackrest_space_environment, PGBACKREST_CONFIG=__pgbackrest_repository_config or __pgbackrest_configuration_file) }}"
   become: true
   become_user: postgres
   throttle: 1

@@ -34,6 +34,11 @@ __pgbackrest_member_files: >-
 __pgbackrest_gap_file: "{{ __pgbackrest_spool_directory }}/gap"
 __pgbackrest_gap_unit: /etc/systemd/system/pgbackrest-gap
 __pgbackrest_gap_program: /usr/local/lib/sutazai/pgbackrest-gap
+__pgbackrest_backup_command: [/usr/bin/python3, -B, "{{ __pgbackrest_gap_program }}/repository_space.py", "{{ pgbackrest_stanza }}"]
+__pgbackrest_space_environment:
+  SUTAZAI_REPOSITORY: "{{ pgbackrest_repository_directory }}"
+  SUTAZAI_BACKUP_RESERVE_BYTES: "{{ pgbackrest_reserve_bytes | int }}"
+  SUTAZAI_BACKUP_MAX_DISK_PERCENT: "{{ pgbackrest_max_disk_percent | int }}"
 
 __pgbackrest_schedules:
   full: "{{ pgbackrest_full_schedule }}"
@@ -69,6 +74,10 @@ __pgbackrest_repository_files:
   - {path: "{{ __pgbackrest_gap_program }}", state: directory, mode: "0755"}
   - path: "{{ __pgbackrest_gap_program }}/pgbackrest.py"
     content: "{{ lookup('ansible.builtin.file', role_path ~ '/../../plugins/module_utils/postgresql/pgbackrest.py') }}"
+  - path: "{{ __pgbackrest_gap_program }}/backup_files.py"
+    content: "{{ lookup('ansible.builtin.file', role_path ~ '/../../plugins/module_utils/common/backup_files.py') }}"
+  - path: "{{ __pgbackrest_gap_program }}/repository_space.py"
+    content: "{{ lookup('ansible.builtin.file', 'repository_space.py') }}"
   - path: "{{ __pgbackrest_gap_program }}/close-gap"
     content: "{{ lookup('ansible.builtin.file', 'close-gap') }}"
   - path: "{{ __pgbackrest_gap_unit }}.service"

@@ -6,6 +6,7 @@ prometheus_port: 9090
 prometheus_user: operator
 prometheus_interval_seconds: 10
 prometheus_retention_days: 15
+prometheus_retention_max_disk_percent: 0
 prometheus_retention_max_bytes: 10737418240
 prometheus_data_directory: /var/lib/prometheus/metrics2
 # An address with colons is an IPv6 one.

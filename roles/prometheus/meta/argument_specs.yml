@@ -46,6 +46,11 @@ argument_specs:
         description: Retention period of metrics, in days.
         type: int
         default: 15
+      prometheus_retention_max_disk_percent:
+        description: >-
+          Share of the disk that replaces C(prometheus_retention_max_bytes) if it is smaller. With 0, the size of the disk is ignored.
+        type: int
+        default: 0
       prometheus_retention_max_bytes:
         description: Maximum size of the stored metrics, in bytes. At this size, the oldest data is deleted before the retention period ends.
         type: int

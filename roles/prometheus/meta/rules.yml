@@ -25,7 +25,7 @@ rules:
       metrics_port instead.
   - holds: "{{ prometheus_retention_days | int >= 1 }}"
     otherwise: prometheus_retention_days must be at least 1, but is {{ prometheus_retention_days }}.
-  - holds: "{{ __prometheus_disk_bytes | int == 0 or prometheus_retention_max_bytes | int <= __prometheus_disk_bytes | int * 0.9 }}"
+  - holds: "{{ __prometheus_disk_bytes | int == 0 or __prometheus_max_bytes | int <= __prometheus_disk_bytes | int * 0.9 }}"
     needs: facts
     otherwise: >-
       prometheus_retention_max_bytes must not exceed 90% of the file system of {{ prometheus_data_directory }} ({{ __prometheus_disk_bytes }} bytes),
@@ -34,3 +34,5 @@ rules:
     otherwise: >-
       prometheus_data_directory must not be below /home, /root or /run/user, which systemd hides from the service,
       but is {{ prometheus_data_directory }}.
+  - holds: "{{ 0 <= prometheus_retention_max_disk_percent | int(-1) <= 80 }}"
+    otherwise: prometheus_retention_max_disk_percent must be between 0 and 80, but is {{ prometheus_retention_max_disk_percent }}.

@@ -246,3 +246,8 @@ __prometheus_files: >-
         {'path': __prometheus_settings_file, 'content': __prometheus_settings | to_nice_yaml(indent=2, sort_keys=false), 'group': 'prometheus',
          'mode': '0640', 'validate': 'promtool check config %s'}] }}
 __prometheus_reload_paths: "{{ [__prometheus_settings_file, __prometheus_own_rules] + __prometheus_rule_files | map(attribute='path') }}"
+# 0 if no percentage is set, or if the facts do not list the file system, as in a container.
+__prometheus_budget_bytes: >-
+  {{ (ansible_facts['mounts'] | default([]) | sutazai.platform.file_system_bytes(prometheus_data_directory))
+     * prometheus_retention_max_disk_percent | int // 100 }}
+__prometheus_max_bytes: "{{ [prometheus_retention_max_bytes | int, __prometheus_budget_bytes | int or prometheus_retention_max_bytes | int] | min }}"

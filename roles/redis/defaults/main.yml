@@ -67,6 +67,7 @@ redis_verify_wait_seconds: 15
 redis_backup_schedule: hourly
 redis_backup_random_delay_seconds: 60
 redis_backup_keep: 48
+redis_backup_max_disk_percent: 0
 redis_register_service: "{{ groups['consul_servers'] | default([]) | length > 0 }}"
 redis_client_logins: []
 redis_backup_fetch_directory: ""

@@ -372,6 +372,11 @@ argument_specs:
         description: Backup retention, as the number of backups that each node keeps in C(/var/backups/redis).
         type: int
         default: 48
+      redis_backup_max_disk_percent:
+        description: >-
+          Share of the disk above which the oldest backups are deleted. The newest backup always remains. With 0, only the number counts.
+        type: int
+        default: 0
       redis_register_service: &redis_register_service
         description: Whether to register this host in Consul as the service C(redis), and its sentinel as C(redis-sentinel).
         type: bool

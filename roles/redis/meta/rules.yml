@@ -51,3 +51,5 @@ rules:
       current limit, or delete data. To lower the limit anyway, run again with -e redis_accept_low_maxmemory=true.
   - holds: "{{ redis_maxmemory_bytes | int == 0 or redis_maxmemory_bytes | int >= 1048576 }}"
     otherwise: redis_maxmemory_bytes must be 0 or at least 1048576, but is {{ redis_maxmemory_bytes }}. The unit is bytes, so 2 GiB is 2147483648.
+  - holds: "{{ 0 <= redis_backup_max_disk_percent | int(-1) <= 80 }}"
+    otherwise: redis_backup_max_disk_percent must be between 0 and 80, but is {{ redis_backup_max_disk_percent }}.

@@ -17,5 +17,6 @@
     backups_group: redis
     backups_max_age_hours: "{{ redis_backup_max_age_hours }}"
     backups_keep: "{{ redis_backup_keep }}"
+    backups_max_disk_percent: "{{ redis_backup_max_disk_percent }}"
     backups_schedule: "{{ redis_backup_schedule }}"
     backups_random_delay_seconds: "{{ redis_backup_random_delay_seconds }}"

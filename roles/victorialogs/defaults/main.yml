@@ -7,6 +7,7 @@ victorialogs_address: "{{ platform_address }}"
 victorialogs_port: 9428
 victorialogs_user: operator
 victorialogs_retention_days: 30
+victorialogs_retention_max_disk_percent: 0
 victorialogs_retention_max_bytes: 5368709120
 victorialogs_free_disk_bytes: 1073741824
 victorialogs_cache_bytes: 134217728

@@ -49,6 +49,11 @@ argument_specs:
         description: Retention period of logs, in days.
         type: int
         default: 30
+      victorialogs_retention_max_disk_percent:
+        description: >-
+          Share of the disk that replaces C(victorialogs_retention_max_bytes) if it is smaller. With 0, the size of the disk is ignored.
+        type: int
+        default: 0
       victorialogs_retention_max_bytes:
         description: Maximum size of the stored logs, in bytes. At this size, the oldest days are deleted. The last two days are always kept.
         type: int

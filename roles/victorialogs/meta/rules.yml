@@ -18,3 +18,5 @@ rules:
     otherwise: >-
       victorialogs_data_directory must not be below /home, /root or /run/user, which systemd hides from the service,
       but is {{ victorialogs_data_directory }}.
+  - holds: "{{ 0 <= victorialogs_retention_max_disk_percent | int(-1) <= 80 }}"
+    otherwise: victorialogs_retention_max_disk_percent must be between 0 and 80, but is {{ victorialogs_retention_max_disk_percent }}.

@@ -17,3 +17,8 @@ __victorialogs_checksum_url: >-
 __victorialogs_checksums:
   victoria-logs-linux-amd64-v1.52.0.tar.gz: d14f585144b8d6813f15e11f0041f487e15e10e5f5e5a31be0311367e93d3494
   victoria-logs-linux-arm64-v1.52.0.tar.gz: 91338c3e5e3d743a862c0a8665bf80862f639dbd4de6f6ff19ada7df5e9acf45
+# 0 if no percentage is set, or if the facts do not list the file system, as in a container.
+__victorialogs_budget_bytes: >-
+  {{ (ansible_facts['mounts'] | default([]) | sutazai.platform.file_system_bytes(victorialogs_data_directory))
+     * victorialogs_retention_max_disk_percent | int // 100 }}
+__victorialogs_max_bytes: "{{ [victorialogs_retention_max_bytes | int, __victorialogs_budget_bytes | int or victorialogs_retention_max_bytes | int] | min }}"

@@ -103,6 +103,12 @@ celery:
         celery_history_password: a-secret-of-20-bytes
       - named history
     - [{celery_history_retention_days: -1}, but is -1]
+    - [{celery_history_max_disk_percent: 81}, but is 81]
+    - - celery_history_max_disk_percent: 4
+        celery_history_password: a-secret-of-20-bytes
+        celery_history_nodes: ["10.20.0.41:6432"]
+        groups: {agents: [agent-1], rabbitmq: [], redis: []}
+      - has no disk to measure
     - [{celery_model_slots: -1}, but is -1]
     - [{celery_model_slots_concurrency_maximum: 0}, but is 0]
     - [{celery_inference_backend: openai, celery_inference_url: "https://llm.example"}, base URL]
@@ -400,6 +406,7 @@ patroni:
     - [{patroni_hba: [all]}, invalid lines]
 pgbackrest:
   invalid:
+    - [{pgbackrest_max_disk_percent: 81}, but is 81]
     - [{pgbackrest_members: [b], pgbackrest_repository_hosts: [c]}, neither a member]
     - [{pgbackrest_repository_hosts: [a]}, The only repository]
     - [{pgbackrest_full_schedule: ""}, is empty]
@@ -422,6 +429,7 @@ prometheus:
   valid:
     prometheus_password: a-secret-of-20-bytes
   invalid:
+    - [{prometheus_retention_max_disk_percent: 81}, but is 81]
     - [{prometheus_members: [b]}, "must include a, but is b"]
     - [{prometheus_user: "a:b"}, "but is a:b"]
     - [{prometheus_password: s3cr3t}, at least 16 characters]
@@ -464,6 +472,7 @@ redis:
     redis_sentinel_password: a-secret-of-20-bytes
     redis_application_password: a-secret-of-20-bytes
   invalid:
+    - [{redis_backup_max_disk_percent: 81}, but is 81]
     - [{redis_maxmemory_bytes: 2}, redis_maxmemory_bytes must be]
     - [{redis_members: [b]}, a is not in]
     - [{redis_admin_user: default}, must be unique]
@@ -529,6 +538,7 @@ victorialogs:
   valid:
     victorialogs_password: a-secret-of-20-bytes
   invalid:
+    - [{victorialogs_retention_max_disk_percent: 81}, but is 81]
     - [{victorialogs_artifact_sha256: abc}, but is abc]
     - [{victorialogs_user: a b}, but is a b]
     - [{victorialogs_password: s3cr3t}, at least 16]

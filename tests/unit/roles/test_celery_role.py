@@ -126,6 +126,10 @@ def test_the_first_hosts_write_the_history_where_there_is_one(tmp_path):
     limited = role(**kept, celery_history_retention_days=90).value("__celery_drop_ins")
     assert any("SUTAZAI_HISTORY_RETENTION_DAYS=90\n" in entry.get("content", "") for entry in limited)
     assert errors(role(**kept, celery_history_retention_days=-1))
+    disks = {"results": [{"stdout": "8000"}, {"unreachable": True}, {"stdout": "3000"}]}
+    limited = role(**kept, celery_history_max_disk_percent=4, __celery_database_disks=disks).value("__celery_drop_ins")
+    assert any("SUTAZAI_HISTORY_MAX_BYTES=120\n" in entry.get("content", "") for entry in limited)
+    assert "MAX_BYTES" not in unit
     units = {
         "celery-worker@.service": by_path(made.value("__celery_files"))["/etc/systemd/system/celery-worker@.service"][
             "content"

@@ -174,8 +174,9 @@ def test_members_know_every_repository_and_each_repository_itself():
 
 def test_a_backup_waits_for_another_repositorys():
     one, several = template("pgbackrest", "backup.service.j2"), template("pgbackrest", "backup.service.j2", **TWO)
-    assert "ExecStart=/usr/bin/pgbackrest --stanza=postgresql --type=%i " in one
-    assert "ExecStart=/bin/sh -c 'while :; do /usr/bin/pgbackrest --stanza=postgresql --type=%i " in several
+    command = "/usr/bin/python3 -B /usr/local/lib/sutazai/pgbackrest-gap/repository_space.py postgresql %i"
+    assert f"ExecStart={command}\n" in one
+    assert f"ExecStart=/bin/sh -c 'while :; do {command};" in several
 
 
 def test_a_host_that_was_named_as_the_repository_stays_the_first():

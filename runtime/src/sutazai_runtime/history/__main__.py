@@ -35,7 +35,7 @@ def main(arguments: Sequence[str] | None = None) -> None:
         settings = HistorySettings.load()
         if not settings.queue:
             raise CannotStart("SUTAZAI_HISTORY_QUEUE is not set. Set it to the name of the history queue")
-        days = RetentionSettings.load().retention_days
+        limits = RetentionSettings.load()
         tracing.start("history", tracing.TracingSettings.load())
         app = create_app(TaskSettings.load(), BrokerSettings.load())
         database, redis = Database(settings, STATEMENT_SECONDS), RedisSettings.load()
@@ -44,8 +44,8 @@ def main(arguments: Sequence[str] | None = None) -> None:
         sys.exit(f"The history writer cannot start: {error}")
     for number in (signal.SIGTERM, signal.SIGINT):
         signal.signal(number, lambda *_: writer.stop())
-    if days:
-        threading.Thread(target=enforce, args=(Database(settings, STATEMENT_SECONDS), days), daemon=True).start()
+    if limits.retention_days or limits.max_bytes:
+        threading.Thread(target=enforce, args=(Database(settings, STATEMENT_SECONDS), limits), daemon=True).start()
     writer.run_supervised(Heartbeat(redis, "workers", [settings.queue]))
     tracing.send()
 

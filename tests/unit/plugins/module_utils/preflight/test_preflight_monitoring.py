@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
+import yaml
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight import disk, host_state, watching
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight.model import Host, Inventory
 
@@ -69,3 +72,19 @@ def test_the_retention_of_all_roles_on_one_disk_is_added_up(tmp_path):
     assert "15360 MB on a file system of 16000 MB: prometheus 10240 MB, victorialogs 5120 MB" in str(problem)
     assert problem.warning and [each.warning for each in problems((1, 2), 11000)] == [False]
     assert host_state.file_system(str(tmp_path / "not" / "yet")) == host_state.file_system(str(tmp_path))
+
+
+@pytest.mark.parametrize(
+    ("size_gb", "changes", "warned"),
+    [(30, {}, False), (80, {}, False), (25, {}, True), (80, {"pgbackrest_max_disk_percent": 50}, True)],
+)
+def test_the_budgets_of_a_new_inventory_fit_the_smallest_disk(size_gb, changes, warned):
+    example = Path(__file__).resolve().parents[5] / "examples/inventory/group_vars/all/disk.yml"
+    values = {"prometheus_retention_max_bytes": 10 * GIB, "victorialogs_retention_max_bytes": 5 * GIB}
+    roles = ("prometheus", "victorialogs", "patroni", "pgbackrest", "redis", "celery")
+    host = Host("m", ("backup",), roles, values=values | yaml.safe_load(example.read_text()) | changes)
+    stores = disk.retention(Inventory({"m": host}, {}, {}), host)
+    found = {store["directory"]: {"device": 1, "size_mb": size_gb * 10**9 // 2**20} for store in stores.values()}
+    problems = disk.shared_disks("m", {"retention": stores}, {"file_systems": found})
+    assert [problem.warning for problem in problems] == [True] * warned
+    assert all(f"{name} " in str(problem) for problem in problems for name in ("history", "pgbackrest", "Redis"))

@@ -1,0 +1,16 @@
+---
+# Facts cannot provide this: other hosts' facts are missing with --limit. A new host has no data directory yet.
+- name: Read the disk size of each database host
+  ansible.builtin.shell: |
+    directory={{ (hostvars[item].patroni_data_directory | default(hostvars[item].platform_postgresql_data_directory) | default('', true)
+                  or '/var/lib/postgresql') | quote }}
+    until [ -d "$directory" ]; do directory=$(dirname "$directory"); done
+    echo $(($(stat --file-system --format='%b * %S' "$directory")))
+  loop: "{{ groups['postgresql'] | default([]) }}"
+  delegate_to: "{{ item }}"
+  run_once: true
+  register: __celery_database_disks
+  changed_when: false
+  check_mode: false # it only reads
+  ignore_unreachable: true # a host that is down must not block the workers, and can only raise the budget
+  when: celery_history_max_disk_percent | int > 0
