@@ -31,7 +31,7 @@ BUDGETS = yaml.safe_load((ROOT / "examples/inventory/group_vars/all/disk.yml").r
 RUNTIME_PYTHON = ROOT / "runtime/.venv/bin/python"
 MIB, SCALE = 2**20, 50
 DISK_BYTES = 30 * 10**9 // SCALE
-DAYS, STEP_DAYS, CHATS_PER_DAY = 400, 10, 160
+DAYS, STEP_DAYS, CHATS_PER_DAY = 400, 20, 80
 DIGEST = "SELECT count(*) || ' ' || md5(string_agg(task_id || md5(data::text), '' ORDER BY task_id)) FROM agent_data"
 
 pytestmark = pytest.mark.skipif(

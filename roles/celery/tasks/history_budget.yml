@@ -8,7 +8,7 @@
     echo $(($(stat --file-system --format='%b * %S' "$directory")))
   loop: "{{ groups['postgresql'] | default([]) }}"
   delegate_to: "{{ item }}"
-  run_once: true
+  any_errors_fatal: false # otherwise, and with run_once, an unreachable host ends the play
   register: __celery_database_disks
   changed_when: false
   check_mode: false # it only reads

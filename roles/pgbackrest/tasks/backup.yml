@@ -1,8 +1,12 @@
 ---
 # On a repository host, one after the other: the database serves one backup at a time. Exit code 50 means that another one is running.
 - name: Take a pgBackRest backup
-  ansible.builtin.command:
-    argv: "{{ __pgbackrest_backup_command + [pgbackrest_backup_type] }}"
+  # Operators take a backup before an upgrade, when the host does not have the program yet.
+  ansible.builtin.shell: |
+    if [ -e {{ __pgbackrest_gap_program }}/repository_space.py ]; then
+      exec {{ (__pgbackrest_backup_command + [pgbackrest_backup_type]) | map('quote') | join(' ') }}
+    fi
+    exec {{ (__pgbackrest_repository_command + ['--type=' ~ pgbackrest_backup_type, '--log-level-console=warn', 'backup']) | map('quote') | join(' ') }}
   environment: "{{ dict(__pgbackrest_space_environment, PGBACKREST_CONFIG=__pgbackrest_repository_config or __pgbackrest_configuration_file) }}"
   become: true
   become_user: postgres

@@ -107,7 +107,7 @@ celery:
     - - celery_history_max_disk_percent: 4
         celery_history_password: a-secret-of-20-bytes
         celery_history_nodes: ["10.20.0.41:6432"]
-        groups: {agents: [agent-1], rabbitmq: [], redis: []}
+        groups: {postgresql: []}
       - has no disk to measure
     - [{celery_model_slots: -1}, but is -1]
     - [{celery_model_slots_concurrency_maximum: 0}, but is 0]
