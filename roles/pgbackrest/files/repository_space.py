@@ -17,9 +17,12 @@ import sys
 import tempfile
 import time
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-import backup_files
+if TYPE_CHECKING:
+    from ansible_collections.sutazai.platform.plugins.module_utils.common import backup_files
+else:
+    import backup_files  # the role installs it next to this file
 
 LOCKED = 50  # pgBackRest's exit status while another backup runs
 NO_SPACE = 200  # not one of pgBackRest's, and the backup's unit does not restart after it
