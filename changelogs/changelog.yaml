@@ -20,7 +20,18 @@ releases:
         - Each model has its own queue, hosts and optional fallback. With ``celery_models``, a model can also have its own server.
         - Workers, agents, load balancers and the PostgreSQL leader give up their roles while only their peers can work.
         - The playbook ``failover_test`` tests the whole platform, with broken links, frozen hosts or units, and seeded schedules.
+        - Playbooks that change hosts lock the platform, and reject an inventory that is older than the applied one.
+        - Keys, releases and the settings of stateless components can change while a host is down. A returning host serves no revoked key.
+        - New inventories keep their state in ``.state``, which Git shares. The playbook ``move_state`` converts an existing inventory.
+        - New inventories have a history retention, and disk budgets for the history, backups, metrics and logs. Backups stop before the disk is full.
+        - Hosts install security updates unattended, except those that restart a service of the platform.
       minor_changes:
+        - The playbook ``uninstall`` removes the platform, and keeps the data unless ``uninstall_delete_data`` is true.
+        - The playbook ``status`` shows the days until the first expiry and the first full disk.
+        - The alerts ``SecurityUpdatesPending``, ``SecurityIndexStale``, ``RebootPending`` and ``DiskFullPredicted`` are new.
+        - Preflight counts the memory of models, their worker pools and applications. Model servers have a memory limit.
+        - Playbooks reject Debian releases that cannot work with a cluster, its data or its backups.
+        - The playbook ``site`` writes ``platform_api_key_file`` only if its directory exists.
         - DNS for ``.consul``, Fabio and Patroni use another Consul server while the local agent is down or knows no leader.
         - Clients leave a hung RabbitMQ node or model server. Watchdogs restart a hung worker, RabbitMQ node or PgBouncer.
         - A tenant gets 429 beyond ``agent_limits_tasks_per_tenant`` unfinished tasks whose clients wait.
@@ -61,6 +72,8 @@ releases:
         - The migration's PostgreSQL subscriptions verify the other server.
         - A node that ``scale`` removes no longer keeps the applications' store passwords and mounted files.
       bugfixes:
+        - A query that the kernel kills no longer stops Patroni.
+        - A host installs a due certificate at boot, and one failing reload script no longer stops the others.
         - RabbitMQ keeps its majority if the link between two nodes breaks. ``rabbitmq_net_tick_seconds`` is 15 without mirrored queues.
         - An idle Celery worker no longer uses a CPU core after a failed reconnection.
         - A request to Chroma is repeated if it overlaps a deletion.

@@ -5,7 +5,8 @@
 
 - name: Configure the firewall
   # The old servers of a migration are not part of the platform.
-  hosts: "{{ groups['all'] | reject('in', groups | select('match', 'legacy_') | map('extract', groups) | flatten) | list | sutazai.platform.existing_groups(groups) }}"
+  hosts: >-
+    {{ groups['all'] | reject('in', groups | select('match', 'legacy_') | map('extract', groups) | flatten) | list | sutazai.platform.existing_groups(groups) }}
   become: true
   gather_facts: false
   any_errors_fatal: true # a host must not join while another host's firewall still blocks it

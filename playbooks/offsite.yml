@@ -10,7 +10,8 @@
 
 - name: Schedule uploads to the bucket and restore drills
   hosts: >-
-    {{ 'all' | sutazai.platform.existing_groups(groups) if hostvars[groups['all'] | first | default('localhost')].platform_backup_bucket | default('') else [] }}
+    {{ 'all' | sutazai.platform.existing_groups(groups)
+       if hostvars[groups['all'] | first | default('localhost')].platform_backup_bucket | default('') else [] }}
   become: true
   gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]

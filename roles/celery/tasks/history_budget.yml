@@ -6,7 +6,7 @@
                   or '/var/lib/postgresql') | quote }}
     until [ -d "$directory" ]; do directory=$(dirname "$directory"); done
     echo $(($(stat --file-system --format='%b * %S' "$directory")))
-  loop: "{{ groups['postgresql'] | default([]) }}"
+  loop: "{{ groups['postgresql'] | default([]) | reject('in', groups['platform_down'] | default([])) | list }}"
   delegate_to: "{{ item }}"
   any_errors_fatal: false # otherwise, and with run_once, an unreachable host ends the play
   register: __celery_database_disks
