@@ -29,7 +29,7 @@
   tags: *redis
 
 - name: Install the Redis copier for a migration
-  hosts: &copier "{{ groups['redis_copier'] | default([]) }}"
+  hosts: &copier "{{ 'redis_copier' | sutazai.platform.existing_groups(groups) }}"
   become: true
   gather_facts: "{{ __gather_facts | default(omit) }}"
   roles:

@@ -85,6 +85,7 @@
 - name: Repeat the list of the skipped hosts
   hosts: "{{ 'all' | sutazai.platform.existing_groups(groups) if 'platform_down' in groups else [] }}"
   gather_facts: false
+  vars: *connection
   tags: [always]
   tasks:
     - name: Name the hosts that the run has skipped

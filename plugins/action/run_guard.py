@@ -108,7 +108,7 @@ class ActionModule(ActionBase):
         evicted = {name: alive for each in requests for name, alive in each.get("evicted", {}).items()}
         problem = next((each["refusal"] for each in requests if each["refusal"]), "")
         try:
-            revision, problem = (None, problem) if problem else self.compare(sources, applied)
+            revision, problem = (None, problem) if problem else self.compare(sources, applied, lock.run)
         except AnsibleError as error:
             revision, problem = None, "" if self.options["recovery"] else str(error)
         if self._task.check_mode:
@@ -128,9 +128,9 @@ class ActionModule(ActionBase):
             self.execute(shlex.join(["sh", "-c", RECORD, "sh", self.revision_file, json.dumps(record)]))
         return {"refusal": problem}
 
-    def compare(self, sources: list[str], applied: Mapping[str, Any]) -> tuple[dict[str, Any] | None, str]:
+    def compare(self, sources: list[str], applied: Mapping[str, Any], run: Holder) -> tuple[dict[str, Any] | None, str]:
         """The revision to record, or None to keep the applied one, and the refusal."""
-        revision, lacking = inventory_revision.compare(sources, applied)
+        revision, lacking = inventory_revision.compare(sources, applied, run_lock.start_time(run))
         if not lacking or self.options["rollback"] == inventory_revision.code(applied):
             if revision.get("changes") and not self._task.check_mode:
                 Display().warning(f"Commit and push {', '.join(revision['changes'])}. Other clones need these changes.")

@@ -7,7 +7,7 @@ name: down_hosts
 short_description: Select the unreachable hosts that a run may skip
 version_added: "0.3.0"
 description:
-  - Selects no host unless a majority of the Consul servers is reachable and installed.
+  - Selects no host unless a majority of the Consul servers is reachable, and every reachable host is installed.
   - A host that rejects the login, or has an unknown host key or name, is not down. The run fails there.
 positional: consul_servers
 options:
@@ -47,7 +47,9 @@ WRONG_ACCESS = re.compile(r"permission denied|host key|authentication|password|c
 
 def down_hosts(results: Sequence[Mapping[str, Any]], consul_servers: Sequence[str]) -> list[str]:
     installed = {each["item"] for each in results if each.get("rc") == 0}
-    if 2 * len(installed.intersection(consul_servers)) <= len(consul_servers):
+    if 2 * len(installed.intersection(consul_servers)) <= len(consul_servers) or any(
+        each.get("rc") for each in results
+    ):
         return []
     unreachable = (each for each in results if each.get("unreachable"))
     return sorted(each["item"] for each in unreachable if not WRONG_ACCESS.search(str(each.get("msg"))))

@@ -133,10 +133,14 @@ def delete_tables(module: AnsibleModule) -> None:
         run(module, nft, "delete", "table", family, table)
 
 
+def mounted() -> dict[str, str]:
+    return removal.mounts(Path("/proc/self/mountinfo").read_text("utf-8", "surrogateescape"))
+
+
 def delete_data(module: AnsibleModule, paths: Sequence[str]) -> None:
     """A link is deleted together with its target, because an operator may have moved a directory to another disk."""
     targets = [os.path.realpath(path) for path in paths]
-    if mounts := removal.mounts_below(targets, Path("/proc/self/mountinfo").read_text(encoding="utf-8")):
+    if mounts := removal.mounts_below(targets, mounted()):
         module.fail_json(msg=f"No data was deleted. Unmount {', '.join(mounts)}, and run the playbook again.")
     delete(module, [*sorted(targets, reverse=True), *paths])
 
@@ -165,6 +169,8 @@ def main() -> None:
         module.fail_json(
             msg=f"{wrong[0]} is a system directory. Delete the data by hand, without uninstall_delete_data."
         )
+    if purge and (wrong := [path for path in data if removal.is_on_network(path, mounted())]):
+        module.fail_json(msg=f"{wrong[0]} is on a network file system. Unmount it, or omit uninstall_delete_data.")
     files = removal.unit_files(wanted["units"]) + removal.matching(wanted["programs"])
     texts, packages = name_resolution(module), installed_packages(module, wanted["packages"], purge)
     apt = ["apt-get", "--yes", "--quiet", "--option=DPkg::Lock::Timeout=300", "purge" if purge else "remove", *packages]

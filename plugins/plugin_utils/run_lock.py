@@ -76,6 +76,11 @@ def this_run(recovery: bool, playbook: str) -> Holder:
     }
 
 
+def start_time(run: Holder) -> float:
+    """In seconds since the epoch, and a little late, because the kernel rounds the value down."""
+    return time.time() - time.clock_gettime(time.CLOCK_BOOTTIME) + int(run["started"]) / os.sysconf("SC_CLK_TCK") + 0.1
+
+
 def describe(holder: Holder) -> str:
     return f"{holder['operator']} has been running {holder['playbook']} since {holder['since']}"
 

@@ -30,6 +30,7 @@ def test_tasks_read_only_groups_that_can_exist():
         "(rolling_reboot|rotate_secrets)_.*",
         "scale_(new|existing)",
         "status_up_.*",
+        "platform_down",
     )
     known = re.compile("|".join([*components.group_roles(), "clients", "legacy_.*", *temporary]))
     read = {(name, group) for name in ansible_files() for group in re.findall(r"groups\['(\w+)'\]", text_of(name))}

@@ -41,7 +41,7 @@
 
 - name: Deploy the replicated file system
   ansible.builtin.import_playbook: ../converge.yml
-  vars: {converge_role: glusterfs, converge_layer: applications, converge_group: glusterfs_hosts}
+  vars: {converge_role: glusterfs, converge_layer: applications, converge_group: glusterfs_hosts, converge_cluster: volumes}
 
 - name: Deploy the applications' Redis servers
   ansible.builtin.import_playbook: ../converge.yml

@@ -14,6 +14,7 @@
       swarm_managers: Docker Swarm
       agents: Docker Swarm
       application_redis: the applications' Redis
+      volumes: GlusterFS
       qdrant: Qdrant
       neo4j: Neo4j
     __clusters: >-

@@ -5,7 +5,8 @@ from __future__ import annotations
 import glob
 import os
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
+from pathlib import Path
 
 from ..consul.host import HEADER, nameservers
 
@@ -13,6 +14,7 @@ UNIT_DIRECTORY = "/etc/systemd/system"
 UNIT_SUFFIXES = (".service", ".timer", ".socket", ".path")
 #: A data directory's variable may name one of these by mistake.
 SYSTEM_DIRECTORIES = {"/", "/etc", "/home", "/mnt", "/opt", "/root", "/srv", "/usr", "/var", "/var/backups", "/var/lib"}
+NETWORK_TYPES = ("nfs", "cifs", "smb", "ceph", "fuse.", "9p", "virtiofs")
 HOSTS_BLOCK = re.compile(r"^# BEGIN sutazai\.platform.*?^# END sutazai\.platform[^\n]*\n?", re.MULTILINE | re.DOTALL)
 
 
@@ -35,13 +37,26 @@ def is_empty_mount(path: str) -> bool:
     return os.path.ismount(path) and set(os.listdir(path)) <= {"lost+found"}
 
 
-def mounts_below(paths: Iterable[str], mountinfo: str) -> list[str]:
-    """Deleting such a mount's files could delete an NFS server's data."""
-    points = [
-        re.sub(r"\\(\d{3})", lambda code: chr(int(code[1], 8)), line.split()[4]) for line in mountinfo.splitlines()
-    ]
+def mounts(mountinfo: str) -> dict[str, str]:
+    """The file system type of each mount point."""
+    return {
+        re.sub(r"\\(\d{3})", lambda code: chr(int(code[1], 8)), line.split()[4]): line.split(" - ")[1].split()[0]
+        for line in mountinfo.splitlines()
+    }
+
+
+def mounts_below(paths: Iterable[str], mounted: Mapping[str, str]) -> list[str]:
     own = {os.path.realpath(path) for path in paths}
-    return sorted(point for point in points if point not in own and point.startswith(tuple(f"{path}/" for path in own)))
+    return sorted(
+        point for point in mounted if point not in own and point.startswith(tuple(f"{path}/" for path in own))
+    )
+
+
+def is_on_network(path: str, mounted: Mapping[str, str]) -> bool:
+    """Other machines may have files in such a directory."""
+    real = Path(path).resolve()
+    kind = next((mounted[str(each)] for each in (real, *real.parents) if str(each) in mounted), "")
+    return kind.startswith(NETWORK_TYPES)
 
 
 def without_inventory(hosts_file: str, hostname: str) -> str:

@@ -5,7 +5,7 @@
     name: "{{ artifact_name }}"
     version: "{{ artifact_version }}"
   delegate_to: "{{ __artifact_peer }}"
-  loop: "{{ artifact_build_hosts }}"
+  loop: "{{ artifact_build_hosts | reject('in', groups['platform_down'] | default([])) | list }}"
   loop_control:
     loop_var: __artifact_peer
     break_when: __artifact_found.sha256 | default('') | length > 0

@@ -25,6 +25,8 @@ def is_current(unit: str) -> bool | None:
     """None if Consul has no leader or does not respond."""
     try:
         applied, written = json.loads((APPLIED / unit).read_bytes()), (APPLIED / unit).stat().st_mtime
+        if applied.get("outdated"):
+            return False
         token = json.loads(Path(applied["tokens_file"]).read_bytes())["acl"]["tokens"]["agent"]
         with contextlib.closing(http.client.HTTPConnection(applied["consul"], timeout=3)) as consul:
             consul.request("GET", applied["entry"], headers={"X-Consul-Token": token})
@@ -37,8 +39,12 @@ def is_current(unit: str) -> bool | None:
     if mark is None:
         return True
     revision, marked = mark.split()
-    # A restored Consul snapshot can have a mark from before the host's last update.
-    return bool(revision == applied["revision"] or written > float(marked))
+    if revision == applied["revision"] or written > float(marked):
+        return True
+    with contextlib.suppress(OSError):  # a restored Consul snapshot may lack the mark. The role removes this flag
+        (partial := APPLIED / f".{unit}").write_text(json.dumps({**applied, "outdated": True}), encoding="utf-8")
+        partial.replace(APPLIED / unit)
+    return False
 
 
 def may_run(unit: str) -> bool:

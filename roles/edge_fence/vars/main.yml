@@ -21,12 +21,11 @@ __edge_fence_down: "{{ edge_fence_hosts | intersect(groups['platform_down'] | de
 __edge_fence_skipped: "{{ edge_fence_hosts | difference(ansible_play_hosts) | sort }}"
 __edge_fence_available: "{{ __edge_fence_found.status | default(-1) in [200, 404] }}"
 __edge_fence_marks: "{{ __edge_fence_found.json.Meta | default({}) }}"
-# A host keeps its mark until a run has updated it, and needs the newest revision until then.
+# A host keeps its mark until a run has updated it, even if it leaves the edge's groups.
 __edge_fence_wanted_marks: >-
-  {%- set marks = {} -%}
-  {%- for host in edge_fence_hosts if host in __edge_fence_down or (host in __edge_fence_marks and host not in __edge_fence_updated) -%}
-  {%- set old = __edge_fence_marks[host] | default('') -%}
-  {%- set _ = marks.update({host: old if old.startswith(__edge_fence_revision) else __edge_fence_revision ~ ' ' ~ __edge_fence_time}) -%}
+  {%- set marks = dict(__edge_fence_marks.items() | rejectattr(0, 'in', __edge_fence_updated)) -%}
+  {%- for host in __edge_fence_down if not marks.get(host, '').startswith(__edge_fence_revision) -%}
+  {%- set _ = marks.update({host: __edge_fence_revision ~ ' ' ~ __edge_fence_time}) -%}
   {%- endfor -%}
   {{ marks }}
 # The hosts' clocks decide, and the controller's may differ.

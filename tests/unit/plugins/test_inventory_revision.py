@@ -9,6 +9,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from ansible.errors import AnsibleActionFail
 from ansible_collections.sutazai.platform.plugins.plugin_utils.inventory_revision import compare
 
 SECONDS = itertools.count(1_700_000_000)
@@ -124,3 +125,22 @@ def test_a_shallow_clone_and_a_copy_without_git_get_their_own_remedies(first: Cl
 def test_an_inventory_that_git_ignores_has_no_revision(first: Clone) -> None:
     first.write("hosts", "ignored/hosts.yml")
     assert compare([str(first.path / "ignored")], {}) == ({}, "")
+
+
+def test_the_same_checkout_may_edit_an_applied_change_but_not_drop_it(first: Clone) -> None:
+    first.write("revoked")
+    applied = first.applied()
+    first.write("revoked, and another change")
+    assert not first.lacks(applied)
+    first.git("stash")
+    assert "git stash pop" in first.lacks(applied)
+
+
+def test_the_variables_next_to_an_inventory_file_count(first: Clone) -> None:
+    first.write("revoked", "prod/group_vars/all.yml")
+    assert list(compare([str(first.path / "prod/keys.yml")], {})[0]["changes"]) == ["prod/group_vars/all.yml"]
+
+
+def test_a_file_that_changed_after_the_start_of_the_run_is_an_error(first: Clone) -> None:
+    with pytest.raises(AnsibleActionFail, match="has changed since this run started"):
+        compare([str(first.path / "prod")], {}, started=1)

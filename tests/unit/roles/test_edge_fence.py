@@ -64,7 +64,7 @@ def test_a_running_unit_survives_an_outage_of_consul_but_not_a_mark(fence):
         assert fence.may_run("haproxy")
         fence.stop_if_outdated("haproxy")
     assert fence.commands == []
-    for fence.consul.response in ((200, {"a": f"new {LATER}"}), (500, None)):
+    for fence.consul.response in ((200, {"a": f"new {LATER}"}), (500, None), (404, None)):  # last, a restored Consul
         fence.stop_if_outdated("haproxy")
         assert not fence.may_run("haproxy")
     assert fence.commands == [["systemctl", "kill", "--signal=KILL", "haproxy"]]
@@ -78,12 +78,13 @@ def test_a_running_unit_survives_an_outage_of_consul_but_not_a_mark(fence):
         ((0, 0, "Host key verification failed"), []),
         ((0, "No route to host", "No route to host"), []),
         ((1, 1, "No route to host"), []),  # a new platform
+        ((0, 0, "No route to host", 1), []),  # a new host needs the clusters
     ],
 )
 def test_a_run_skips_only_a_minority_that_is_down(states, skipped):
     results = [
         {"item": host, **({"rc": state} if isinstance(state, int) else {"unreachable": True, "msg": state})}
-        for host, state in zip("abc", states, strict=True)
+        for host, state in zip("abcd", states, strict=False)
     ]
     assert down_hosts(results, ["a", "b", "c"]) == skipped
 

@@ -32,7 +32,7 @@ def test_the_hosts_file_keeps_other_entries_and_the_hosts_own_name():
 def test_only_a_foreign_mount_inside_a_data_directory_stops_the_deletion():
     points = ("/srv/data", "/srv/data/wal", "/srv/data/an\\040nfs", "/srv/data2")
     mountinfo = "".join(f"1 1 0:1 / {point} rw - ext4 disk rw\n" for point in points)
-    assert removal.mounts_below(["/srv/data", "/srv/data/wal"], mountinfo) == ["/srv/data/an nfs"]
+    assert removal.mounts_below(["/srv/data", "/srv/data/wal"], removal.mounts(mountinfo)) == ["/srv/data/an nfs"]
 
 
 def test_a_similar_unit_of_the_operator_stays(tmp_path, monkeypatch):
@@ -43,3 +43,10 @@ def test_a_similar_unit_of_the_operator_stays(tmp_path, monkeypatch):
         (tmp_path / name).touch()
     (tmp_path / "consul.socket").symlink_to("/dev/null")
     assert removal.unit_files(["consul"]) == [str(tmp_path / name) for name in own]
+
+
+def test_a_link_into_an_nfs_share_is_on_the_network(tmp_path):
+    (tmp_path / "link").symlink_to(tmp_path / "share/backups")
+    mounted = {"/": "ext4", str(tmp_path / "share"): "nfs4"}
+    assert removal.is_on_network(str(tmp_path / "link"), mounted)
+    assert not removal.is_on_network(str(tmp_path / "shared"), mounted)
