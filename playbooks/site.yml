@@ -82,11 +82,3 @@
     <<: *connection
     # With --limit, other hosts may not be installed yet.
     __smoke_test_wanted: "{{ platform_smoke_test | default(false) | bool and ansible_limit is not defined }}"
-- name: Repeat the list of the skipped hosts
-  hosts: "{{ 'all' | sutazai.platform.existing_groups(groups) if 'platform_down' in groups else [] }}"
-  gather_facts: false
-  vars: *connection
-  tags: [always]
-  tasks:
-    - name: Name the hosts that the run has skipped
-      ansible.builtin.import_tasks: parts/tasks/name_down_hosts.yml

@@ -7,7 +7,7 @@
   run_once: true
   tags: smoke_test
   vars:
-    __balancers: "{{ groups['load_balancers'] | map('extract', hostvars, 'platform_address') | list }}"
+    __balancers: "{{ groups['load_balancers'] | reject('in', groups['platform_down'] | default([])) | map('extract', hostvars, 'platform_address') | list }}"
     __addresses: "{{ [platform_vip] if platform_vip | default('', true) else __balancers }}"
     __port: "{{ '' if haproxy_port | default(443) | int == 443 else ':' ~ haproxy_port }}"
     __urls: >-
@@ -82,3 +82,11 @@
         lines: "{{ lookup('ansible.builtin.template', 'parts/connect.txt.j2').splitlines() }}"
       vars:
         __response: "{{ __smoke_test.results[0].json }}"
+
+- name: Repeat the list of the hosts that site has skipped
+  hosts: "{{ 'all' | sutazai.platform.existing_groups(groups) if 'platform_down' in groups else [] }}"
+  gather_facts: false
+  tags: [always]
+  tasks:
+    - name: Name the hosts that the run has skipped
+      ansible.builtin.import_tasks: parts/tasks/name_down_hosts.yml
