@@ -167,7 +167,7 @@ def test_a_revocation_and_a_release_while_a_host_is_down(platform, position):
         wait_for_the_fence(down)
         time.sleep(10)  # the host's services would start now
         assert statuses(others, new) == {200}
-        for playbook in ["site"] if position == 0 else ["gateway", "applications"]:
+        for playbook in ["site"] if position == 2 else ["gateway", "applications"]:
             run(playbook)
         eventually(lambda: statuses(nodes, new) == {200} and serves(nodes, release), "all three hosts")
     assert (times, statuses(nodes, leaked)) == ([], {401})
