@@ -55,5 +55,9 @@
       sutazai.platform.uninstall:
         only_stop: ["*.timer", "*-watchdog.*", keepalived.*, haproxy.*, "celery-worker@*", sutazai-autoscaler*, docker.*]
 
+    - name: Stop PostgreSQL while the backup repositories accept its last WAL
+      sutazai.platform.uninstall:
+        only_stop: [patroni.*]
+
     - name: Stop the remaining services and remove the platform
       sutazai.platform.uninstall:

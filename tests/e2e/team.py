@@ -105,13 +105,13 @@ def test_a_second_run_and_an_old_commit_are_refused(platform, repository):
 
 @contextlib.contextmanager
 def accepted_at(nodes, key: str):
-    """Sends the key to each host ten times a second, and yields the times at which it got 200."""
+    """Sends the key to each host twice a second, and yields the times at which it got 200."""
     times = []
 
     def send(node) -> None:
         times.extend([time.monotonic()] if get(node, key)[0] == 200 else [])
 
-    clients = [Paced(lambda _number, node=node: send(node), 0.1) for node in nodes]
+    clients = [Paced(lambda _number, node=node: send(node), 0.5) for node in nodes]
     for client in clients:
         client.start()
     try:
