@@ -19,7 +19,7 @@
     - name: Test the connection to each host
       ansible.builtin.raw: test -e /etc/systemd/system/consul.service
       delegate_to: "{{ item }}"
-      loop: "{{ ([inventory_hostname] + __outside[ansible_play_batch.index(inventory_hostname)::ansible_play_batch | length]) | difference(__legacy) }}"
+      loop: "{{ ([inventory_hostname] + __outside[ansible_play_batch.index(inventory_hostname) :: ansible_play_batch | length]) | difference(__legacy) }}"
       when: platform_skip_down_hosts | default(true) | bool
       register: __down_probes
       check_mode: false

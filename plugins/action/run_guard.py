@@ -34,6 +34,8 @@ RECORD = 'set -e; umask 077; mkdir -p "${1%/*}"; printf "%s\\n" "$2" >"$1.new"; 
 
 
 class ActionModule(ActionBase):
+    _connection: Any
+
     def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         super().run(tmp, task_vars)
         self.options = self.validate_argument_spec(OPTIONS)[1]
@@ -104,7 +106,7 @@ class ActionModule(ActionBase):
     def hold(self, lock: Lock, sources: list[str]) -> dict[str, Any]:
         requests = self.options["requests"]
         records = [each["applied"] for each in requests if each.get("applied")]
-        applied = max(records, key=lambda record: record["number"], default={})
+        applied: dict[str, Any] = max(records, key=lambda record: record["number"], default={})
         evicted = {name: alive for each in requests for name, alive in each.get("evicted", {}).items()}
         problem = next((each["refusal"] for each in requests if each["refusal"]), "")
         try:

@@ -90,7 +90,7 @@ class Repository:
             # An older commit with the same tree precedes a change that the applied commit has reverted.
             if same and int(committed) > applied["committed"]:
                 return True
-        return self.resolve("HEAD^{tree}") == applied["tree"]
+        return self.resolve("HEAD^{tree}") == str(applied["tree"])
 
     def has_change(self, path: str, blob: str, since: str) -> bool:
         """Whether the file has that content, or had it in a commit after `since`."""

@@ -49,10 +49,10 @@ def is_current(unit: str) -> bool | None:
 
 def may_run(unit: str) -> bool:
     current = is_current(unit)
-    if current:
+    if current and not (CONFIRMED / unit).exists():
         CONFIRMED.mkdir(exist_ok=True)
-        (CONFIRMED / unit).touch()
-    elif current is not None:
+        (CONFIRMED / unit).write_text("\n", encoding="ascii")  # as the role writes it
+    elif current is False:
         (CONFIRMED / unit).unlink(missing_ok=True)
     return (CONFIRMED / unit).exists()
 
