@@ -100,7 +100,7 @@ class Progress:
 
     def _heading(self, kind: str, name: str) -> None:
         if kind == "PLAY":
-            self.play, self.role = name, ""
+            self.play, self.role, self.task = name, "", ""
             self._play_shown = False
             self.console.doing(name)
             return
