@@ -1,8 +1,11 @@
 ---
 # Deploys Docker, the Swarm and the agents on the groups swarm_managers and agents. Needs RabbitMQ and Redis. Does nothing if the groups are empty.
+- name: Check the stores that lack a member
+  ansible.builtin.import_playbook: parts/check_skipped_stores.yml
+  vars: {__skip_down_hosts: true}
+
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
-  vars: {__skip_down_hosts: true}
 
 - name: Install Docker and form the Swarm
   hosts: >-

@@ -1,16 +1,23 @@
 ---
-# Stops site if a store that it skips lacks a login or a queue that the clients would get. See docs/operate/changes.md#while-a-host-is-down.
+# Stops the run if a store with a member that is down lacks a login or a queue that the clients would get. See docs/operate/changes.md#while-a-host-is-down.
+# Import it before check_keys.yml, which records the inventory as applied. Only a run's first import has an effect.
+- name: Find the hosts that are down
+  ansible.builtin.import_playbook: find_down_hosts.yml
+
 - name: Compare the skipped stores with the clients' settings
-  hosts: "{{ 'all' | sutazai.platform.existing_groups(groups) if 'platform_down' in groups else [] }}"
+  hosts: >-
+    {{ 'all' | sutazai.platform.existing_groups(groups)
+       if 'platform_down' in groups and not (hostvars | default({})).values() | selectattr('__skipped_stores', 'defined') | list else [] }}
   become: true
   gather_facts: false
   any_errors_fatal: true
   run_once: true # noqa: run-once[play] one result for all hosts
   tags: [always]
   vars:
+    __incomplete: "{{ groups['platform_down'] | map('extract', hostvars, 'group_names') | flatten }}"
     __stores: >-
       {{ ['rabbitmq', 'redis', 'postgresql', 'qdrant'] | select('in', groups)
-         | select('in', __down_groups + (['postgresql'] if 'backup' in __down_groups else [])) }}
+         | select('in', __incomplete + (['postgresql'] if 'backup' in __incomplete else [])) }}
   tasks:
     - name: Read the users and queues of the skipped stores
       ansible.builtin.command:
@@ -50,7 +57,7 @@
         that: __problems | length == 0
         quiet: true
         fail_msg: >-
-          Nothing was changed. While {{ groups['platform_down'] | join(', ') }} is down, site cannot change the stores that lack a member.
+          Nothing was changed. While {{ groups['platform_down'] | join(', ') }} is down, no playbook changes the stores that lack a member.
           {{ __problems | join(' ') }} Undo such changes in the inventory until the host is back, or replace the host.
           To change only API keys or routes, run sutazai.platform.gateway.
       vars:

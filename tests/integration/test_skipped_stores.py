@@ -12,6 +12,7 @@ import yaml
 from ansible_collections.sutazai.platform.plugins.module_utils.postgresql import scram
 from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.objects import user_definition
 
+from tests.integration.modules import ROOT
 from tests.integration.noting_roles import Platform
 
 STORES = ("rabbitmq", "redis", "postgresql", "qdrant")
@@ -73,3 +74,11 @@ def test_site_stops_if_no_member_can_be_read(platform: Platform) -> None:
     output = rejected(platform, "--tags=workers", "--check", applications=[])
     assert "No member of RabbitMQ reports its users" in output
     assert "Qdrant" not in output, "only applications use Qdrant"
+
+
+@pytest.mark.parametrize("name", ["agents", "workers"])
+def test_a_clients_own_playbook_stops_too(platform: Platform, name: str) -> None:
+    platform.playbook = platform.playbook.with_name(f"{name}.yml")
+    first = yaml.safe_load((ROOT / f"playbooks/{name}.yml").read_text())[0]
+    platform.write(f"playbooks/{name}.yml", [first, {"hosts": "client", "tasks": [platform.note(name)]}])
+    assert "does not accept agent_redis_password" in rejected(platform, agent_redis_password=NEW)
