@@ -71,10 +71,13 @@ def test_every_message_returns_once_to_its_own_queue(nodes, tmp_path, monkeypatc
     fill(before)
     with pytest.raises(transfer.TransferError, match="right in shop/é has a message of 300000 bytes"):
         transfer.save(old, old.connect, [old.node.name], tmp_path, 1000)
-    before.policy("short", "^long$", {"max-length": 24, "overflow": "reject-publish"})
-    with pytest.raises(transfer.TransferError, match="long in shop/é exceeds its max-length"):
-        transfer.save(old, old.connect, [old.node.name], tmp_path, 2**24)
-    before.http("DELETE", "policies", "~", "short")  # a failed save leaves the broker open
+    before.policy("waits", "^long$", {"overflow": "reject-publish"})
+    for kind in ("policies", "operator-policies"):
+        overflow = {"overflow": "reject-publish"} if kind == "policies" else {}
+        before.policy("short", "^long$", {"max-length": 24, **overflow}, priority=1, kind=kind)
+        with pytest.raises(transfer.TransferError, match="long in shop/é exceeds its max-length"):
+            transfer.save(old, old.connect, [old.node.name], tmp_path, 2**24)
+        before.http("DELETE", kind, "~", "short")  # a failed save leaves the broker open
 
     assert transfer.save(old, old.connect, [old.node.name], tmp_path, 2**24) == 30
     with pytest.raises(pika.exceptions.AMQPConnectionError):

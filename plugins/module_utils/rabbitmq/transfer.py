@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Any, TextIO
 
 from ..common import durable
+from ..migration.rabbitmq_policies import matching
 from . import definitions as model
 from .api import CommandLine
 from .cli_definitions import bring_in, live
@@ -213,9 +214,15 @@ def check_limits(tool: CommandLine, definitions: Mapping[str, Any], file: Path, 
     policies = {(each["vhost"], each["name"]): each["definition"] for each in definitions.get("policies") or []}
     arguments = {(queue["vhost"], queue["name"]): queue["arguments"] for queue in definitions["queues"]}
     for (vhost, name), row in queue_rows(tool, sorted({vhost for vhost, _name in sizes})).items():
-        policy = policies.get((vhost, row["policy"] or ""), {})
+        operator_policies = {
+            each["name"]: each["value"]
+            for each in definitions.get("parameters") or []
+            if (each["component"], each["vhost"]) == ("operator_policy", vhost)
+        }
+        applied = [each["definition"] for each in matching(operator_policies, name, row["type"])]
+        applied.append(policies.get((vhost, row["policy"] or ""), {}))
         for limit, used in sizes.get((vhost, name), Counter()).items():
-            if used > min(policy.get(limit, used), arguments[vhost, name].get(f"x-{limit}", used)):
+            if used > min(arguments[vhost, name].get(f"x-{limit}", used), *(each.get(limit, used) for each in applied)):
                 raise TransferError(f"The queue {name} in {vhost} exceeds its {limit}. Let its consumers catch up.")
     if shutil.disk_usage(file).free < (needed := file.stat().st_size + RESERVE_BYTES):
         raise TransferError(
