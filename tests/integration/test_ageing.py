@@ -1,4 +1,4 @@
-"""A host with PostgreSQL, a repository and Redis on one small file system, with the budgets of a new inventory.
+"""A host with PostgreSQL, a repository, Redis, a registry and Docker on one small file system, with the budgets of a new inventory.
 
 The scale is 1:50 of the smallest supported disk. Files of their planned size stand in for the system, metrics and logs.
 """
@@ -21,6 +21,7 @@ import redis
 import yaml
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight import disk as planning
 
+from tests.integration import ageing_releases
 from tests.integration.pgbackrest_hosts import MEMBER, PYTHON, STANZA, Hosts
 from tests.integration.postgresql_server import Server, connect, installed
 from tests.integration.waiting import eventually
@@ -32,6 +33,7 @@ RUNTIME_PYTHON = ROOT / "runtime/.venv/bin/python"
 MIB, SCALE = 2**20, 50
 DISK_BYTES = 30 * 10**9 // SCALE
 DAYS, STEP_DAYS, CHATS_PER_DAY = 400, 20, 80
+RELEASE_BYTES = 200 * 10**6 // SCALE
 DIGEST = "SELECT count(*) || ' ' || md5(string_agg(task_id || md5(data::text), '' ORDER BY task_id)) FROM agent_data"
 
 pytestmark = pytest.mark.skipif(
@@ -191,6 +193,7 @@ def history_writer(platform: Platform, log: Path) -> subprocess.Popen[str]:
         )
 
 
+@pytest.mark.skipif(not ageing_releases.AVAILABLE, reason="needs docker-registry, skopeo and dockerd")
 def test_usage_levels_off_in_400_days_and_the_oldest_backups_restore(platform: Platform, elsewhere: Path) -> None:
     platform.configure(**BUDGETS)
     monitoring = BUDGETS["prometheus_retention_max_disk_percent"] + BUDGETS["victorialogs_retention_max_disk_percent"]
@@ -202,7 +205,11 @@ def test_usage_levels_off_in_400_days_and_the_oldest_backups_restore(platform: P
         - platform.hosts.sql("SELECT sum(pg_database_size(oid))::bigint FROM pg_database"),
     )
     log, peaks, results = elsewhere / "history.log", [], {}
-    with history_writer(platform, log) as writer, sampling(platform.disk) as samples:
+    with (
+        history_writer(platform, log) as writer,
+        ageing_releases.releases(platform.disk, elsewhere) as shop,
+        sampling(platform.disk) as samples,
+    ):
         assert writer.stdin and writer.stdout
         for day in range(0, DAYS, STEP_DAYS):
             for half, kind in enumerate(("diff", "full"), 1):
@@ -212,10 +219,13 @@ def test_usage_levels_off_in_400_days_and_the_oldest_backups_restore(platform: P
                 platform.hosts.sql("VACUUM")  # autovacuum would have had days
                 succeeds(platform.back_up(kind))
                 succeeds(platform.check_repository())
+                shop.release(RELEASE_BYTES)
             platform.cache.set("results", result := os.urandom(2 * MIB))
             results[succeeds(platform.snapshot()).partition(":")[0]] = result
             peaks.append(max(samples))
             samples.clear()
+        # The registry also keeps the image that its first clean-up found.
+        assert (shop.in_registry(), shop.on_node()) == (shop.digests[:1] + shop.digests[-2:], set(shop.image_ids[-2:]))
     quarters = [max(peaks[start : start + len(peaks) // 4]) for start in range(0, len(peaks), len(peaks) // 4)]
     rows, labels = platform.hosts.sql("SELECT count(*) FROM agent_data"), platform.labels()
     files = platform.hosts.sql(

@@ -46,19 +46,19 @@ esac
 """
 
 
-def save(path: Path, text: str) -> str:
-    """An image as `docker save` writes one, with a single file in it; returns its id."""
+def save(path: Path, content: str | bytes, name: str = NAME) -> str:
+    """Writes an image with one file in the format of `docker save`, and returns its ID."""
 
     def tar(files: dict[str, bytes]) -> bytes:
         written = io.BytesIO()
         with tarfile.open(fileobj=written, mode="w", format=tarfile.GNU_FORMAT) as archive:
-            for name, content in files.items():
-                entry = tarfile.TarInfo(name)
-                entry.size = len(content)
-                archive.addfile(entry, io.BytesIO(content))
+            for member, data in files.items():
+                entry = tarfile.TarInfo(member)
+                entry.size = len(data)
+                archive.addfile(entry, io.BytesIO(data))
         return written.getvalue()
 
-    layer = tar({"said": text.encode() * 10_000})
+    layer = tar({"said": content.encode() * 10_000 if isinstance(content, str) else content})
     configuration = json.dumps(
         {
             "architecture": "amd64",
@@ -68,7 +68,7 @@ def save(path: Path, text: str) -> str:
         }
     ).encode()
     identity = sha256(configuration).hexdigest()
-    manifest = [{"Config": f"{identity}.json", "RepoTags": [NAME], "Layers": ["0/layer.tar"]}]
+    manifest = [{"Config": f"{identity}.json", "RepoTags": [name], "Layers": ["0/layer.tar"]}]
     path.write_bytes(
         tar({"0/layer.tar": layer, f"{identity}.json": configuration, "manifest.json": json.dumps(manifest).encode()})
     )

@@ -104,7 +104,7 @@ SUITES = {
         (*COLLECTION, "tests/integration", "tests/paced.py", "runtime/src/sutazai_runtime/history"),
         LOOPBACK,
         lambda: [stages.loopback_tests("stores", "tests/integration")],
-        (*dependencies.SERVERS, "patroni", "python3-pysyncobj"),
+        (*dependencies.SERVERS, "patroni", "python3-pysyncobj", "docker-registry", "skopeo"),
     ),
     "runtime": Suite(
         "Loopback: the processes of the agent, the workers, the autoscaler and the Redis copier; agent frameworks",
