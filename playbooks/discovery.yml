@@ -19,6 +19,19 @@
       changed_when: false # a group in memory
       tags: *consul
 
+- name: Keep Fabio's routes during the Consul restarts
+  hosts: >-
+    {{ [] if groups.keys() | select('match', 'consul_restart_') | difference(['consul_restart_none']) | length == 0
+       else 'fabio' | sutazai.platform.existing_groups(groups) }}
+  become: true
+  gather_facts: false
+  tags: *consul
+  tasks:
+    - name: Update an earlier release's proxy for Fabio's Consul queries
+      ansible.builtin.include_role:
+        name: sutazai.platform.fabio
+        tasks_from: before_consul_restart
+
 - name: Promote Consul clients to servers
   ansible.builtin.import_playbook: parts/restart/consul_joining.yml
   tags: *consul

@@ -98,3 +98,13 @@ def test_a_killed_host_fails_no_request_and_the_stores_resume(host, platform):
     wait_until_healthy(meanwhile=lambda: use("psycopg", uuid.uuid4().hex))
     assert requests.failed == []
     assert [client for client, response in resumed.items() if text not in response.get("seen", [text])] == []
+
+
+def test_restarts_of_consul_need_no_retry(platform):
+    for node in platform.nodes.values():
+        node.run("touch /etc/systemd/system/consul.service")
+    with load() as requests:
+        play("discovery.yml")
+        requests.wait_for(100)
+    print(f"\nrestarts of Consul: {requests}")
+    assert requests.retried == 0

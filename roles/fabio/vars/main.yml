@@ -15,6 +15,7 @@ __fabio_health_url: "{{ __fabio_scheme }}://{{ __fabio_host }}:{{ fabio_port }}/
 __fabio_ui_url: "http://127.0.0.1:{{ fabio_ui_port }}"
 __fabio_consul_url: http://127.0.0.1:8500
 __fabio_consul_guard: sutazai-guard-fabio-consul
+__fabio_consul_guard_file: /etc/sutazai/guard/fabio-consul.cfg
 # The applications' relay runs in the same HAProxy, which starts before Fabio and stops after it.
 __fabio_consul_settings: >-
   {{ lookup('sutazai.platform.template', 'consul.cfg.j2') ~ (__fabio_relay_settings if __fabio_has_applications else '') }}
