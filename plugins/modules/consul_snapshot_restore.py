@@ -30,6 +30,14 @@ options:
     type: bool
     version_added: "0.3.0"
     default: false
+  keep_prefixes:
+    description:
+      - Key prefixes that keep their current keys, except those that a session holds. A prefix without keys is restored.
+      - The snapshot's keys exist for a moment, so keep the programs that watch them away from Consul.
+    type: list
+    elements: str
+    version_added: "0.3.0"
+    default: []
   binary:
     description: Path of the Consul binary, which is used to verify the snapshot.
     type: path
@@ -71,6 +79,7 @@ keys_after:
 import gzip
 import json
 import os
+from urllib.parse import quote
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.sutazai.platform.plugins.module_utils.consul import snapshot as consul_snapshot
@@ -122,7 +131,19 @@ def config_entries(api: ConsulApi) -> list[dict]:
     return [entry for kind in kinds for entry in read(api, f"/v1/config/{kind}", f"config entries {kind}")]
 
 
+def keeping(api: ConsulApi, prefix: str) -> list[dict]:
+    """The operations of a transaction that returns the prefix to its current state."""
+    entries = read(api, f"/v1/kv/{quote(prefix)}?recurse&consistent", f"the keys of {prefix}")
+    writes = [
+        {"KV": {"Verb": "set", "Key": each["Key"], "Value": each["Value"], "Flags": each["Flags"]}}
+        for each in entries
+        if not each.get("Session")
+    ]
+    return [{"KV": {"Verb": "delete-tree", "Key": prefix}}, *writes] if entries else []
+
+
 def restore(module: AnsibleModule, api: ConsulApi) -> None:
+    kept = [operation for prefix in module.params["keep_prefixes"] for operation in keeping(api, prefix)]
     with open(module.params["path"], "rb") as handle:
         answer = api.put("/v1/snapshot", handle.read())
     if not answer.ok:
@@ -137,6 +158,9 @@ def restore(module: AnsibleModule, api: ConsulApi) -> None:
         raise Refused(
             f"The snapshot was restored, but verifying the token failed at {api.url}: {own.status} {own.text}"
         )
+    if kept:
+        written = patiently(lambda: api.put("/v1/txn", kept), module.params["wait_seconds"])
+        api.demand(written, "The snapshot was restored, but writing back the keys of keep_prefixes failed")
 
 
 def main() -> None:
@@ -147,6 +171,7 @@ def main() -> None:
             "path": {"type": "path", "required": True},
             "replace_data": {"type": "bool", "default": False},
             "accept_other_token": {"type": "bool", "default": False},
+            "keep_prefixes": {"type": "list", "elements": "str", "default": []},
             "binary": {"type": "path", "default": "/usr/local/bin/consul"},
             "wait_seconds": {"type": "int", "default": 60},
         },

@@ -104,6 +104,29 @@ def test_a_killed_host_loses_nothing(position, leader_first, platform):
     assert ledger.losses() == {}
 
 
+def test_a_restore_of_consul_keeps_the_database_leader(platform):
+    def leader() -> list[str]:
+        return [node.name for node in platform.group("postgresql") if "PostgreSQL" in leads(node)]
+
+    def patronictl(command: str) -> None:
+        platform.group("postgresql")[0].run(f"patronictl -c /etc/patroni/config.yml {command}")
+
+    for node in platform.group("consul_servers"):
+        node.run("systemctl start consul-snapshot.service")
+    moment, former = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime()), leader()
+    with clients(timeout_seconds=60) as ledger:
+        patronictl("switchover --force")
+        ledger.wait_for_service()
+        current = leader()
+        patronictl("pause --wait")
+        play("restore.yml", "-e", f"restore_component=consul restore_replace_data=true restore_from={moment}")
+        patronictl("resume --wait")
+        ledger.wait_for_service()
+    print(f"\nrestore of Consul: {ledger.figures()}")
+    assert former != current == leader()
+    assert ledger.losses() == {}
+
+
 def start_times(platform, units: str) -> dict[tuple[str, str], str]:
     show = "systemctl show --value --property=ExecMainStartTimestampMonotonic"
     return {(name, unit): node.run(f"{show} {unit}") for name, node in platform.nodes.items() for unit in units.split()}

@@ -61,9 +61,9 @@ def test_the_upgrade_fails_no_request_and_keeps_the_data(platform, saved):
         ledger.wait_for_service()
     print(f"\nupgrade: {ledger.figures()}; the application: {requests}")
     assert ledger.losses() == {}
-    assert ledger.failed == requests.failed == []
     assert [store for store, seen in application_data(platform, "later").items() if saved.text in seen] == saved.stores
     wait_until_healthy()
+    assert ledger.failed == requests.failed == []
 
 
 def restore(playbook: str, component: str, **options: str) -> None:

@@ -247,6 +247,21 @@ def test_a_snapshot_brings_deleted_keys_back_and_live_data_is_not_overwritten(ag
     assert "later" not in consul(agent, TOKEN, "kv", "export")
 
 
+def test_a_restore_keeps_the_current_keys_of_a_prefix(agent, tmp_path):
+    run("consul_cluster", url=agent, token=TOKEN, bootstrap=True)
+    for key in ("service/db/sync", "service/db/leader", "service/db2/sync", "service/lost/sync"):
+        consul(agent, TOKEN, "kv", "put", key, "old")
+    path = take_backup(agent, TOKEN, tmp_path / "backups")
+    consul(agent, TOKEN, "kv", "delete", "-recurse", "service/")
+    for key, value in {"service/db/sync": "new", "service/db/empty": "", "service/db2/sync": "new"}.items():
+        consul(agent, TOKEN, "kv", "put", key, value)
+    options = {"url": agent, "token": TOKEN, "path": path, "binary": BINARY, "replace_data": True}
+    assert run("consul_snapshot_restore", keep_prefixes=["service/db/", "service/lost/"], **options)["changed"]
+    assert consul(agent, TOKEN, "kv", "get", "-recurse", "service/").split() == [
+        *("service/db/empty:", "service/db/sync:new", "service/db2/sync:old", "service/lost/sync:old")
+    ]
+
+
 def test_what_is_no_snapshot_is_refused(agent, tmp_path):
     (tmp_path / "broken.snap").write_text("no snapshot")
     wanted = {"url": agent, "token": TOKEN, "binary": BINARY, "replace_data": True}

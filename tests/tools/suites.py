@@ -143,6 +143,7 @@ SUITES = {
         lambda: [
             under_load("each host, killed in turn", "killed"),
             under_load("rolling restarts and rotations fail no request", "rolling_restart or ca_rotation"),
+            under_load("a restore of Consul keeps the database leader", "restore_of_consul"),
             under_load("short certificates renew twice", "renew_twice"),
         ],
     ),

@@ -31,6 +31,17 @@
       run_once: true
       when: __consul_restore_upload
 
+    # Patroni must not see the snapshot's leader, because that member may lack the latest commits.
+    - name: Disconnect Patroni from Consul
+      ansible.builtin.command: &proxy
+        cmd: "systemctl {{ __verb }} sutazai-guard-patroni-consul" # noqa: command-instead-of-module only if the unit exists
+        removes: /etc/systemd/system/sutazai-guard-patroni-consul.service
+      vars: {__verb: stop}
+      delegate_to: "{{ item }}"
+      loop: "{{ __consul_patroni_hosts if consul_restore_replace_data | bool else [] }}"
+      run_once: true
+      changed_when: false # the proxy starts again below
+
     - name: Restore the snapshot into the Consul cluster
       sutazai.platform.consul_snapshot_restore:
         url: "{{ __consul_url }}"
@@ -38,12 +49,21 @@
         path: "{{ __consul_restore.path }}"
         replace_data: "{{ consul_restore_replace_data }}"
         accept_other_token: "{{ consul_restore_accept_other_token }}"
+        keep_prefixes: "{{ __consul_patroni_prefixes }}"
         wait_seconds: "{{ consul_wait_seconds }}"
         timeout_seconds: 300
       delegate_to: "{{ __consul_restore.host }}"
       run_once: true
       register: __consul_restored
   always:
+    - name: Connect Patroni to Consul again
+      ansible.builtin.command: *proxy
+      vars: {__verb: start}
+      delegate_to: "{{ item }}"
+      loop: "{{ __consul_patroni_hosts if consul_restore_replace_data | bool else [] }}"
+      run_once: true
+      changed_when: false # it ran before the restore too
+
     - name: Remove the temporary copy of the snapshot
       sutazai.platform.files:
         files:

@@ -140,6 +140,13 @@ __consul_live_servers: >-
   {%- endfor -%}
   {{ hosts }}
 
+__consul_patroni_hosts: "{{ groups['postgresql'] | default([]) }}"
+__consul_patroni_prefixes: >-
+  {%- set prefixes = [] -%}
+  {%- for member in __consul_patroni_hosts[:1] | map('extract', hostvars) -%}
+  {%- set _ = prefixes.append('service/' ~ member.patroni_scope | default(member.platform_postgresql_scope) | default('postgresql') ~ '/') -%}
+  {%- endfor -%}
+  {{ prefixes }}
 __consul_restore_upload: "{{ consul_restore_from is match('/') }}"
 # Read on first use if consul_artifact_sha256 is empty.
 __consul_checksum_url: "https://releases.hashicorp.com/consul/{{ consul_version }}/consul_{{ consul_version }}_SHA256SUMS"
