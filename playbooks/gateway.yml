@@ -17,10 +17,6 @@
         name: sutazai.platform.edge_fence
         tasks_from: mark
 
-- name: Revoke API keys first
-  ansible.builtin.import_playbook: parts/revoke_keys.yml
-  tags: [gateway, load_balancers, haproxy]
-
 - name: Install and configure the gateways, one host at a time
   hosts: "{{ 'gateways' | sutazai.platform.existing_groups(groups) }}"
   become: true

@@ -185,7 +185,6 @@ def noting(directory: Path, playbook: str) -> Platform:
     for role in roles():
         for entry in ("main", "restart", "verify"):
             made.write(f"roles/{role}/tasks/{entry}.yml", [made.note(f"{role} {entry} {{{{ inventory_hostname }}}}")])
-    made.write("roles/haproxy/tasks/find_revoked.yml", [])
     for role, registered in REGISTERED.items():
         keep = {"name": "Keep what is registered", "ansible.builtin.set_fact": registered}
         made.write(f"roles/{role}/tasks/main.yml", [made.note(f"{role} main {{{{ inventory_hostname }}}}"), keep])
