@@ -21,6 +21,7 @@
       delegate_to: "{{ item }}"
       loop: "{{ ([inventory_hostname] + __outside[ansible_play_batch.index(inventory_hostname) :: ansible_play_batch | length]) | difference(__legacy) }}"
       when: platform_skip_down_hosts | default(true) | bool
+      vars: {ansible_control_path: none} # an earlier run's shared connection to a lost host has no timeout
       register: __down_probes
       check_mode: false
       changed_when: false # it only reads

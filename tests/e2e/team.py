@@ -27,6 +27,8 @@ from tests.tools.e2e import captured, lab
 LAB = lab()
 CODE = LAB.project / "files/applications/api/api.py"
 SETTINGS = LAB.group_vars / "team.yml"
+#: Ansible's default. The lab would wait 120 s for a host that does not respond.
+DEFAULT_TIMEOUT = ("-eansible_timeout=10", "-eansible_ssh_timeout=10")
 
 
 def run(playbook: str, *arguments: str, fails: bool = False) -> str:
@@ -150,7 +152,7 @@ def test_a_revocation_and_a_release_while_a_host_is_down(platform, position):
         leaked, new = replace_key()
         started = time.monotonic()
         with accepted_at(others, leaked) as times:
-            assert f"skips the hosts that are down: {down.name}." in run("gateway")
+            assert f"skips the hosts that are down: {down.name}." in run("gateway", *DEFAULT_TIMEOUT)
         print(f"\n{down.name} down: the last 200 came {times[-1] - started:.0f} s after the start of the run")
         assert (statuses(others, leaked), statuses(others, new)) == ({401}, {200})
         release = new_code()
@@ -178,7 +180,7 @@ def test_a_frozen_host_stops_serving_after_it_resumes(platform):
     docker("pause", down.name)
     try:
         leaked, new = replace_key()
-        run("gateway", "-eansible_timeout=10", "-eansible_ssh_timeout=10")
+        run("gateway", *DEFAULT_TIMEOUT)
     finally:
         docker("unpause", down.name)
     resumed = time.monotonic()
