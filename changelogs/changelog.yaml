@@ -27,7 +27,7 @@ releases:
         - Hosts install security updates unattended, except those that restart a service of the platform.
       minor_changes:
         - The playbook ``upgrade_debian`` upgrades all hosts from Debian 12 to 13, with PostgreSQL 17 and RabbitMQ 4.0.
-        - While a host is down, ``site`` fails before its first change if a skipped store lacks a client's password or a model's queue.
+        - While a host is down, ``site``, ``agents`` and ``workers`` fail before any change if a skipped store lacks a client's password or a model's queue.
         - The alert ``HistoryBudgetDeletesRows`` fires when the size budget deletes history before its retention period is over.
         - The playbook ``status`` lists the ``replaced-*`` directories of restores with their sizes.
         - The playbook ``uninstall`` removes the platform, and keeps the data unless ``uninstall_delete_data`` is true.
@@ -78,6 +78,8 @@ releases:
       bugfixes:
         - On Debian 12, ``rolling_reboot`` starts the drained services of a host that needs no reboot.
         - A query that the kernel kills no longer stops Patroni.
+        - A restore of Consul keeps Patroni's keys. Before, it ended the pause, and brought back an earlier leader.
+        - Fabio keeps its routes while the local Consul agent restarts. Before, POST requests to applications could get 503.
         - A host installs a due certificate at boot, and one failing reload script no longer stops the others.
         - RabbitMQ keeps its majority if the link between two nodes breaks. ``rabbitmq_net_tick_seconds`` is 15 without mirrored queues.
         - An idle Celery worker no longer uses a CPU core after a failed reconnection.
