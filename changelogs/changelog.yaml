@@ -80,6 +80,7 @@ releases:
         - A query that the kernel kills no longer stops Patroni.
         - A restore of Consul keeps Patroni's keys. Before, it ended the pause, and brought back an earlier leader.
         - Fabio keeps its routes while the local Consul agent restarts. Before, POST requests to applications could get 503.
+        - The playbook ``site`` no longer reports a change of the node exporter after a run that restarted a service.
         - A host installs a due certificate at boot, and one failing reload script no longer stops the others.
         - RabbitMQ keeps its majority if the link between two nodes breaks. ``rabbitmq_net_tick_seconds`` is 15 without mirrored queues.
         - An idle Celery worker no longer uses a CPU core after a failed reconnection.

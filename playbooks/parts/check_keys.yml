@@ -15,6 +15,11 @@
   any_errors_fatal: true
   tags: [always]
   tasks:
+    # Later plays add groups that depend on the run, so a file with group_names would change from run to run.
+    - name: Note each host's groups of the inventory
+      ansible.builtin.set_fact:
+        __inventory_groups: "{{ __inventory_groups | default(group_names) }}"
+
     - name: Skip the check if the inventory has no state directory
       ansible.builtin.meta: end_host
       when: platform_state_directory is undefined and pki_state_directory is undefined

@@ -31,3 +31,8 @@ def test_the_redirect_never_replaces_an_installed_react_ui(installed, redirects)
     found = [path for path in paths if path.removeprefix("/usr/share/prometheus/web/") in installed]
     role = Role("prometheus", {detect["register"]: {"found_paths": found}})
     assert role.templar.evaluate_conditional(redirect["when"]) is redirects
+
+
+def test_the_host_metrics_ignore_the_groups_that_a_run_adds():
+    role = Role("exporter", {"group_names": ["redis", "redis_restart_needed"], "__inventory_groups": ["redis"]})
+    assert " all redis\n" in role.expression("{{ lookup('sutazai.platform.template', 'host-metrics.service.j2') }}")
