@@ -34,8 +34,8 @@
     # Patroni must not see the snapshot's leader, because that member may lack the latest commits.
     - name: Disconnect Patroni from Consul
       ansible.builtin.command: &proxy
-        cmd: "systemctl {{ __verb }} sutazai-guard-patroni-consul" # noqa: command-instead-of-module only if the unit exists
-        removes: /etc/systemd/system/sutazai-guard-patroni-consul.service
+        cmd: "systemctl {{ __verb }} sutazai-guard-patroni-consul" # noqa: command-instead-of-module only if the proxy exists
+        removes: /etc/sutazai/guard/patroni-consul.cfg
       vars: {__verb: stop}
       delegate_to: "{{ item }}"
       loop: "{{ __consul_patroni_hosts if consul_restore_replace_data | bool else [] }}"
