@@ -156,13 +156,13 @@ def test_a_revocation_and_a_release_while_a_host_is_down(platform, position):
         print(f"\n{down.name} down: the last 200 came {times[-1] - started:.0f} s after the start of the run")
         assert (statuses(others, leaked), statuses(others, new)) == ({401}, {200})
         release = new_code()
-        run("application_release", "-eapplication=shop")
+        run("application_release", "-eapplication=shop", *DEFAULT_TIMEOUT)
         eventually(lambda: serves(others, release), "the release")
         if position == 0:
             SETTINGS.write_text(
                 SETTINGS.read_text() + f"agent_limit_memory_bytes: {2**30 + secrets.randbelow(99) * 4096}\n"
             )
-            assert "lack a member: Consul, RabbitMQ, Redis, PostgreSQL" in run("site")
+            assert "lack a member: Consul, RabbitMQ, Redis, PostgreSQL" in run("site", *DEFAULT_TIMEOUT)
     finally:
         docker("start", down.name)
     with accepted_at(nodes, leaked) as times:
@@ -175,20 +175,48 @@ def test_a_revocation_and_a_release_while_a_host_is_down(platform, position):
     assert (times, statuses(nodes, leaked)) == ([], {401})
 
 
-def test_a_frozen_host_stops_serving_after_it_resumes(platform):
-    down = platform.group("load_balancers")[-1]
-    docker("pause", down.name)
+@contextlib.contextmanager
+def frozen(node):
+    docker("pause", node.name)
     try:
-        leaked, new = replace_key()
-        run("gateway", *DEFAULT_TIMEOUT)
+        yield
     finally:
-        docker("unpause", down.name)
-    resumed = time.monotonic()
-    with accepted_at([down], leaked) as times:
+        docker("unpause", node.name)
+
+
+@contextlib.contextmanager
+def cut_off(node):
+    nft = ["docker", "exec", LAB.container(node.name), "nft"]
+    chain = "chain input { type filter hook input priority -200; iif != lo drop; };"
+    subprocess.run([*nft, f"table inet team {{ {chain} }}"], check=True)
+    try:
+        yield
+    finally:
+        subprocess.run([*nft, "delete table inet team"], check=True)
+
+
+@pytest.mark.parametrize("fault", [frozen, cut_off])
+def test_a_host_that_returns_without_a_boot_never_accepts_the_revoked_key(platform, fault):
+    down = platform.group("load_balancers")[-1]
+    with contextlib.ExitStack() as clients:
+        with fault(down):
+            leaked, new = replace_key()
+            run("gateway", *DEFAULT_TIMEOUT)
+            times = clients.enter_context(accepted_at([down], leaked))
+            time.sleep(1)  # so that a request is already waiting
         wait_for_the_fence(down)
-    print(
-        f"\n{len(times)} requests got 200, in the {max(times, default=resumed) - resumed:.1f} s after the host resumed"
-    )
-    assert statuses([down], leaked) == {0}
-    run("gateway")
-    eventually(lambda: statuses([down], new) == {200}, "the resumed host")
+        run("gateway")
+        eventually(lambda: statuses([down], new) == {200}, "the host that has returned")
+    assert times == []
+
+
+def test_a_host_that_has_missed_no_change_returns_by_itself(platform):
+    down = platform.group("load_balancers")[-1]
+    started = "systemctl show -P ExecMainStartTimestampMonotonic haproxy"
+    before = {node.name: node.run(started) for node in platform.group("load_balancers")}
+    with cut_off(down):
+        time.sleep(25)
+    returned = time.monotonic()
+    eventually(lambda: statuses([down], current_key()) == {200}, "the host that has returned")
+    print(f"\n{down.name} served requests {time.monotonic() - returned:.0f} s after its isolation")
+    assert [name for name in before if platform.nodes[name].run(started) != before[name]] == [down.name]

@@ -1,7 +1,9 @@
 """Keeps a load balancer or gateway stopped if its API keys and routes changed while its host was down.
 
-Usage: sutazai-edge-fence wait UNIT   returns when the unit may start
-       sutazai-edge-fence watch       kills the running units that are outdated
+Usage: sutazai-edge-fence wait UNIT         returns when the unit may start
+       sutazai-edge-fence watch [GROUP...]  kills the running units that are outdated
+
+A GROUP is a comma-separated list of addresses. If the host loses contact with a majority of each, the units wait as after a boot.
 """
 
 from __future__ import annotations
@@ -9,16 +11,26 @@ from __future__ import annotations
 import contextlib
 import http.client
 import json
+import os
+import socket
 import subprocess
 import sys
+import threading
 import time
+import traceback
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 #: One file for each unit, with the host's name, the revision of its configuration, and how to reach Consul.
 APPLIED = Path("/etc/sutazai/edge-fence")
-#: One file for each unit that was current since the boot. Such a unit restarts without Consul.
+#: One file for each unit that was current since the boot or the last isolation. Such a unit restarts without Consul.
 CONFIRMED = Path("/run/sutazai-edge-fence")
 POLL_SECONDS = 1
+#: About the shortest time in which a playbook can skip this host and revoke a key.
+ISOLATED_SECONDS = 15
+#: Consul's gossip port, which every host's firewall opens to the others.
+CONTACT_PORT = 8301
 
 
 def is_current(unit: str) -> bool | None:
@@ -68,26 +80,78 @@ def wait(unit: str) -> None:
             time.sleep(POLL_SECONDS)
 
 
-def stop_if_outdated(unit: str) -> None:
-    """A graceful stop would serve the open connections. systemd restarts the killed unit, which then waits."""
-    if (CONFIRMED / unit).exists() and not may_run(unit):
-        print(f"Stopping {unit}, because this host has missed a change of API keys or routes.", flush=True)
-        subprocess.run(["systemctl", "kill", "--signal=KILL", unit], check=False)
+def kill(units: list[str], reason: str) -> None:
+    """A graceful stop would serve the open connections. systemd restarts a killed unit, which then waits."""
+    for unit in units:
+        (CONFIRMED / unit).unlink(missing_ok=True)
+    if units:
+        subprocess.run(["systemctl", "kill", "--signal=KILL", *units], check=False)
+        print(f"Stopped {' and '.join(units)}, because this host {reason} a change of API keys or routes.", flush=True)
 
 
-def watch() -> None:
-    while True:
-        with contextlib.suppress(FileNotFoundError):
-            for path in CONFIRMED.iterdir():
-                stop_if_outdated(path.name)
-        time.sleep(POLL_SECONDS)
+def confirmed_units() -> list[str]:
+    return sorted(path.name for path in CONFIRMED.glob("*"))
+
+
+def stop_outdated_units() -> None:
+    kill([unit for unit in confirmed_units() if is_current(unit) is False], "has missed")
+
+
+def responds(address: str) -> bool:
+    """Needs only the other host's kernel, so a stopped or overloaded Consul makes no difference."""
+    try:
+        socket.create_connection((address, CONTACT_PORT), timeout=2).close()
+    except OSError as error:
+        return isinstance(error, ConnectionError)
+    return True
+
+
+def uptime() -> float:
+    return time.clock_gettime(time.CLOCK_BOOTTIME)  # includes the time in which the host was suspended
+
+
+class Contact:
+    """Kills the units once for each isolation or freeze, so that the playbook can still start them without a quorum."""
+
+    def __init__(self, groups: list[list[str]]) -> None:
+        self.groups = groups
+        self.pool = ThreadPoolExecutor(max(map(len, groups)))
+        self.last: float | None = None
+
+    def stop_if_isolated(self, now: float) -> None:
+        if self.last is not None and now - self.last > ISOLATED_SECONDS:
+            self.last = None
+            kill(confirmed_units(), "was cut off or frozen, and may have missed")
+
+    def check(self) -> None:
+        self.stop_if_isolated(uptime())
+        reached = any(sum(self.pool.map(responds, group)) > len(group) / 2 for group in self.groups)
+        self.stop_if_isolated(now := uptime())  # a freeze can also fall into the probes
+        if reached:
+            self.last = now
+
+
+def repeat(check: Callable[[], None]) -> None:
+    try:
+        while True:
+            check()
+            time.sleep(POLL_SECONDS)
+    finally:
+        traceback.print_exc()
+        os._exit(1)  # ends the other thread too, so that systemd restarts both checks
+
+
+def watch(groups: list[str]) -> None:
+    if groups:
+        threading.Thread(target=repeat, args=[Contact([group.split(",") for group in groups]).check]).start()
+    repeat(stop_outdated_units)
 
 
 if __name__ == "__main__":
     match sys.argv[1:]:
         case ["wait", name]:
             wait(name)
-        case ["watch"]:
-            watch()
+        case ["watch", *addresses]:
+            watch(addresses)
         case _:
             sys.exit(__doc__)

@@ -16,6 +16,10 @@ __edge_fence_applied:
   consul: "{{ __edge_fence_api | urlsplit('netloc') }}"
   entry: "{{ __edge_fence_entry }}"
   tokens_file: /etc/consul.d/tokens.json
+# With fewer than 3 Consul servers, one failed host could pass for an isolation.
+__edge_fence_witnesses: >-
+  {{ [edge_fence_consul_servers, edge_fence_hosts] | select | map('map', 'extract', hostvars, 'platform_address') | map('sort') | unique | list
+     if edge_fence_consul_servers | length > 2 else [] }}
 
 __edge_fence_down: "{{ edge_fence_hosts | intersect(groups['platform_down'] | default([])) }}"
 __edge_fence_skipped: "{{ edge_fence_hosts | difference(ansible_play_hosts) | sort }}"

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import importlib.util
 import json
+import socket
 import threading
 import time
 from http.server import BaseHTTPRequestHandler, HTTPServer
@@ -62,12 +63,45 @@ def test_a_unit_starts_after_a_boot_only_if_consul_confirms_it(fence, response, 
 def test_a_running_unit_survives_an_outage_of_consul_but_not_a_mark(fence):
     for fence.consul.response in ((404, None), (500, None)):
         assert fence.may_run("haproxy")
-        fence.stop_if_outdated("haproxy")
+        fence.stop_outdated_units()
     assert fence.commands == []
     for fence.consul.response in ((200, {"a": f"new {LATER}"}), (500, None), (404, None)):  # last, a restored Consul
-        fence.stop_if_outdated("haproxy")
+        fence.stop_outdated_units()
         assert not fence.may_run("haproxy")
     assert fence.commands == [["systemctl", "kill", "--signal=KILL", "haproxy"]]
+
+
+@pytest.mark.parametrize(
+    ("reachable_at", "kills"),
+    [
+        ({0: "abcxy", 10: "ab", 20: "ab"}, 0),
+        ({0: "abcxy", 10: "axy", 20: "axy"}, 0),  # only the Consul servers are down
+        ({0: "abcxy", 10: "a", 14: "abc", 28: "a"}, 0),  # two short interruptions
+        ({0: "abcxy", 10: "ax", 20: "ax", 30: "ax", 60: "abc"}, 1),  # cut off
+        ({0: "abcxy", 20: "abcxy"}, 1),  # frozen
+        ({0: "a", 10: "a", 20: "a"}, 0),  # the playbook has started the unit without a quorum
+        ({0: "abc", 20: "a", 21: "abc", 40: "a"}, 2),
+    ],
+)
+def test_a_unit_waits_for_consul_after_each_isolation(fence, reachable_at, kills):
+    contact = fence.Contact([list("abc"), list("xy")])
+    for now, reachable in reachable_at.items():
+        fence.consul.response = (404, None)
+        assert fence.may_run("haproxy")
+        fence.consul.response, before = (500, None), len(fence.commands)
+        fence.uptime, fence.responds = lambda now=now: now, reachable.__contains__
+        contact.check()
+        assert fence.may_run("haproxy") is (len(fence.commands) == before)
+    assert len(fence.commands) == kills
+
+
+def test_a_host_responds_also_while_its_consul_is_stopped(fence):
+    with socket.socket() as consul:
+        consul.bind(("127.0.0.1", 0))
+        fence.CONTACT_PORT = consul.getsockname()[1]
+        assert fence.responds("127.0.0.1")
+        consul.listen()
+        assert fence.responds("127.0.0.1")
 
 
 @pytest.mark.parametrize(
