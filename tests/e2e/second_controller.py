@@ -78,8 +78,6 @@ def test_site_from_a_fresh_clone_changes_nothing(platform: Platform, tmp_path: P
 
     shutil.copytree(LAB.project, repository, symlinks=True, ignore=shutil.ignore_patterns("__pycache__"))
     (repository / "inventory/group_vars/all/.gitignore").unlink()
-    for path in repository.glob("inventory/group_vars/all/applications.yml"):  # allow.controller_paths is absolute
-        path.write_text(path.read_text().replace("{{ lab_directory }}/small/files", str(clone / "files")))
     if not bucket.variables_file(LAB).exists():  # an edited inventory would be uploaded, which is a change
         run(repository, "ansible-vault", "encrypt", "inventory/group_vars/all/vault.yml")
     for command in ("init", "add --all", "commit --message=platform"):

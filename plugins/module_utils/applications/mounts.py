@@ -27,6 +27,11 @@ class Directories:
     project: Path
     inventory: Path
     state: Path | None
+    allowed: list[Path]
+
+    @property
+    def copyable(self) -> list[Path]:
+        return [self.project, self.inventory, *self.allowed]
 
 
 @dataclass
@@ -34,6 +39,12 @@ class Mounts:
     swarm: list[dict[str, Any]] = field(default_factory=list)
     files: list[dict[str, str]] = field(default_factory=list)
     pinned: list[str] = field(default_factory=list)
+
+
+def portable(path: str, inventory: Path) -> str:
+    """A path next to the inventory becomes relative, so that it is also valid in another operator's clone."""
+    relative = os.path.relpath(path, inventory.parent)
+    return relative if inside(path, [inventory.parent]) and not os.path.exists(inventory / relative) else path
 
 
 def may_leave_controller(service: Service, key: str, source: str, directories: Directories) -> bool:
@@ -49,12 +60,12 @@ def may_leave_controller(service: Service, key: str, source: str, directories: D
             "Move the application's files into a directory of their own.",
         )
         return False
-    allowed = [directories.project, inventory, *service.settings.get("allow", {}).get("controller_paths", [])]
-    if not inside(real, [os.path.realpath(each) for each in allowed]):
+    if not inside(real, [os.path.realpath(each) for each in directories.copyable]):
+        consent = setting(allow={"controller_paths": [portable(real, directories.inventory)]})
         service.reject(
             key,
             f"{real} is outside the application's directory.",
-            f"Allow copies from the controller with {setting(allow={'controller_paths': [real]})}.",
+            f"Allow copies from the controller with {consent}.",
         )
         return False
     return True
@@ -122,7 +133,7 @@ def bind(
     service: Service, mount: Mapping[str, Any], directories: Directories, volumes: Volumes, result: Mounts
 ) -> None:
     source, target, read_only = os.path.normpath(mount["source"]), mount["target"], bool(mount.get("read_only"))
-    key, allow = f"volumes:{target}", service.settings.get("allow", {})
+    key = f"volumes:{target}"
     on_host = {"type": "bind", "source": source, "target": target, "read_only": read_only}
     if source.endswith("/~") or "/~/" in source:  # without HOME, Compose treats ~ as a relative path
         service.reject(
@@ -133,7 +144,7 @@ def bind(
         return
     if mount.get("bind", {}).get("propagation", "rprivate") != "rprivate":
         service.reject(key, "The platform does not support mount propagation.", "Remove the option from the mount.")
-    if not inside(source, [directories.project, directories.inventory, *allow.get("controller_paths", [])]):
+    if not inside(source, directories.copyable):
         copy = " To copy it from the controller instead, list it in allow.controller_paths."
         if (source, read_only) != (TIME_ZONE_FILE, True):
             check_host_path(service, key, source, copy)

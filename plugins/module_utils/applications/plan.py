@@ -127,7 +127,8 @@ def add_contents(application: dict[str, Any], platform: Platform, report: Report
     for key in project:
         if key not in PROJECT_KEYS and not key.startswith("x-"):
             report.problem(f"The platform does not support the top-level key {key}.", "Remove it.")
-    directories = Directories(compose.project_directory(entry, inventory), inventory, platform.state_directory)
+    allowed = compose.absolute(inventory, entry.get("allow", {}).get("controller_paths", []))
+    directories = Directories(compose.project_directory(entry, inventory), inventory, platform.state_directory, allowed)
     # A name in `stores` needs no service, so that a file can use a store that another file used to start.
     given: dict[str, Any] = {name: {} for name, kind in entry.get("stores", {}).items() if kind != "none"}
     given.update(project.setdefault("services", {}))

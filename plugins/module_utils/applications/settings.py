@@ -46,7 +46,7 @@ def variables(value: Any) -> bool:
 def consents(value: Any) -> bool:
     if not mapping_of(list_of(text))(value) or set(value) - set(CONSENTS):
         return False
-    return all(path.startswith("/") for key in ("host_paths", "controller_paths") for path in value.get(key, []))
+    return all(path.startswith("/") for path in value.get("host_paths", []))
 
 
 def login(value: Any) -> bool:
@@ -77,7 +77,7 @@ KEYS: dict[str, tuple[Check, str]] = {
     "ignore": (mapping_of(list_of(text)), "a mapping of service names to lists of keys"),
     "allow": (
         consents,
-        f"a mapping with lists under {', '.join(CONSENTS)}. Paths must be absolute",
+        f"a mapping with lists under {', '.join(CONSENTS)}. host_paths must be absolute",
     ),
     "image_archives": (list_of(text), "a list of paths"),
     "registry_logins": (list_of(login), "a list of mappings with registry, username and password"),

@@ -12,7 +12,7 @@ applications:
   - name: blog
     replicate_volumes: true
     volumes: {uploads: {}}
-    allow: {controller_paths: ["{{ lab_directory }}/small/files"]}
+    allow: {controller_paths: [files]}
     services:
       api:
         image: *python

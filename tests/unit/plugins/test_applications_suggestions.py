@@ -49,6 +49,23 @@ def test_one_paste_solves_hidden_problems_and_keeps_existing_settings(tmp_path):
     assert "hidden-two" in confidential.in_settings([entry])
 
 
+def test_an_allowed_folder_of_the_repository_is_also_allowed_in_a_clone(tmp_path):
+    files = {
+        "prod/hosts": "",
+        "files/compose.yml": "services: {api: {build: ../source}}",
+        "source/Dockerfile": "FROM scratch",
+        "other/key": "1",
+    }
+    for checkout in ("first", "clone"):
+        write(tmp_path / checkout, files)
+    _text, application, problems = paste(ENTRY, platform(tmp_path / "first"))
+    entry = application["settings"]
+    assert (problems, entry["allow"]) == ([], {"controller_paths": ["source"]})
+    mounts = {"api": {"volumes": ["../source:/source:ro", "../other:/other:ro"]}}
+    _applications, (problem,) = plan.build([{**entry, "services": mounts}], platform(tmp_path / "clone"))
+    assert "clone/other is a path on the host" in problem.what
+
+
 def test_named_volumes_keep_shared_folders_shared_and_others_apart(tmp_path):
     write(tmp_path, {"prod/hosts": "", "prod/app/logs/old": "1"})
     entry = shop("""
