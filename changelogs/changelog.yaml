@@ -28,6 +28,7 @@ releases:
       minor_changes:
         - The playbook ``upgrade_debian`` upgrades all hosts from Debian 12 to 13, with PostgreSQL 17 and RabbitMQ 4.0.
         - While a host is down, ``site``, ``agents`` and ``workers`` fail before any change if a skipped store lacks a client's password or a model's queue.
+        - An application's ``allow.controller_paths`` accepts relative paths, which also work in a clone.
         - The alert ``HistoryBudgetDeletesRows`` fires when the size budget deletes history before its retention period is over.
         - The playbook ``status`` lists the ``replaced-*`` directories of restores with their sizes.
         - The playbook ``uninstall`` removes the platform, and keeps the data unless ``uninstall_delete_data`` is true.
@@ -77,6 +78,7 @@ releases:
         - A node that ``scale`` removes no longer keeps the applications' store passwords and mounted files.
       bugfixes:
         - On Debian 12, ``rolling_reboot`` starts the drained services of a host that needs no reboot.
+        - With ``any_errors_fatal``, a host that is down no longer ends ``silence``, ``test_alert`` or the first step of its own removal.
         - A query that the kernel kills no longer stops Patroni.
         - A restore of Consul keeps Patroni's keys. Before, it ended the pause, and brought back an earlier leader.
         - Fabio keeps its routes while the local Consul agent restarts. Before, POST requests to applications could get 503.

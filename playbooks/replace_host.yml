@@ -32,6 +32,7 @@
   hosts: "{{ replace_host | default('localhost') }}"
   gather_facts: false
   ignore_unreachable: true
+  any_errors_fatal: false
   tasks:
     - name: Test the connection to the host
       ansible.builtin.ping:

@@ -15,6 +15,7 @@
   hosts: "{{ groups['monitoring'] | default([]) }}"
   gather_facts: false
   ignore_unreachable: true
+  any_errors_fatal: false
   vars:
     __chosen: >-
       {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__monitoring_ping.ping', 'defined')

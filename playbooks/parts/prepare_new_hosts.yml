@@ -9,12 +9,18 @@
     __marker: &marker /var/lib/sutazai-joining
     __leaving: "{{ group_names | select('search', '_removed$') | list | length > 0 }}"
   tasks:
+    - name: Test the connection to a leaving host, which may be down
+      ansible.builtin.ping:
+      register: __scale_probe
+      ignore_unreachable: true
+      any_errors_fatal: false
+      when: __leaving
     - name: Check whether the host has a Consul agent or an unfinished setup
       ansible.builtin.find:
         paths: [/etc/systemd/system, "{{ __marker | dirname }}"]
         patterns: [consul.service, "{{ __marker | basename }}"]
       register: __scale_found
-      ignore_unreachable: "{{ __leaving }}" # a host that leaves may be down
+      when: __scale_probe is not unreachable
     - name: Separate the new hosts from the existing hosts
       ansible.builtin.group_by:
         key: "{{ 'scale_new' if __new else 'scale_existing' }}"

@@ -29,6 +29,21 @@ def test_errors_are_never_ignored_wholesale() -> None:
     assert_none(lines_matching(re.compile(r"(?m)^ *(ignore_errors:|failed_when: *false\b)"), ansible_files()))
 
 
+def ending_at_an_ignored_host(node, inherited):
+    if isinstance(node, list):
+        return [name for each in node for name in ending_at_an_ignored_host(each, inherited)]
+    own = inherited | {key: node[key] for key in ("run_once", "any_errors_fatal") if key in node}
+    fatal = own.get("run_once") or own.get("any_errors_fatal") is not False
+    below = [node.get(key, []) for key in ("pre_tasks", "tasks", "post_tasks", "block", "rescue", "always")]
+    return ([node["name"]] if node.get("ignore_unreachable") and fatal else []) + ending_at_an_ignored_host(below, own)
+
+
+def test_an_ignored_unreachable_host_does_not_end_the_run() -> None:
+    """It does with run_once or any_errors_fatal, which the manual recommends for ansible.cfg."""
+    paths = [CHECKOUT / name for name in ansible_files() if "ignore_unreachable:" in (CHECKOUT / name).read_text()]
+    assert_none([f"{path}: {task}" for path in paths for task in ending_at_an_ignored_host(load_yaml(path), {})])
+
+
 def test_a_role_reads_no_other_roles_variables() -> None:
     """A role may set an included role's variables, and may name a module, group, service or file."""
     found = []

@@ -19,6 +19,7 @@
   changed_when: __application_backups_step.key not in ['inspect', 'plan', 'drain', 'confirm', 'report']
   failed_when: __application_backups_command.rc is undefined
   ignore_unreachable: true
+  any_errors_fatal: false
   check_mode: false # in check mode, the callers run only steps that read
 
 - name: Collect the hosts' results

@@ -20,6 +20,7 @@
       delegate_to: "{{ item }}"
       loop: "{{ groups['agents'] | default([]) }}"
       ignore_unreachable: true # the other workers have the same settings
+      any_errors_fatal: false
       register: __chroma_workers
 
     - name: Record that the shard has lost its data

@@ -19,6 +19,15 @@
     __consul_found: >-
       {{ consul_servers | intersect(ansible_play_hosts) | map('extract', hostvars, ['__consul_backups', 'backups']) | flatten }}
 
+# A member that is down would end the run while the other members are disconnected.
+- name: Test the connection to the PostgreSQL members
+  ansible.builtin.ping:
+  delegate_to: "{{ item }}"
+  loop: "{{ __consul_patroni_hosts if consul_restore_replace_data | bool else [] }}"
+  register: __consul_patroni_probes
+  ignore_unreachable: true
+  any_errors_fatal: false
+
 - name: Restore the Consul snapshot
   block:
     - name: Copy the Consul snapshot from the controller
@@ -38,7 +47,7 @@
         removes: /etc/sutazai/guard/patroni-consul.cfg
       vars: {__verb: stop}
       delegate_to: "{{ item }}"
-      loop: "{{ __consul_patroni_hosts if consul_restore_replace_data | bool else [] }}"
+      loop: "{{ __consul_patroni_probes.results | default([]) | selectattr('ping', 'defined') | map(attribute='item') }}"
       run_once: true
       changed_when: false # the proxy starts again below
 
@@ -60,7 +69,7 @@
       ansible.builtin.command: *proxy
       vars: {__verb: start}
       delegate_to: "{{ item }}"
-      loop: "{{ __consul_patroni_hosts if consul_restore_replace_data | bool else [] }}"
+      loop: "{{ __consul_patroni_probes.results | default([]) | selectattr('ping', 'defined') | map(attribute='item') }}"
       run_once: true
       changed_when: false # it ran before the restore too
 

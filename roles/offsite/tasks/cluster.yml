@@ -7,6 +7,7 @@
   loop: "{{ __offsite_new_replicas | map('extract', __offsite_members) | flatten | unique | reject('equalto', inventory_hostname) | list }}"
   delegate_to: "{{ item }}"
   ignore_unreachable: true
+  any_errors_fatal: false
   register: __offsite_peers
 
 - name: Create or claim this host's repositories

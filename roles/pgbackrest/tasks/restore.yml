@@ -18,20 +18,36 @@
        if pgbackrest_restore_repository_copy else {} }}
   register: __pgbackrest_restored
 
-- name: Verify the backup's files on the repository host
-  sutazai.platform.pgbackrest_verify:
-    stanza: "{{ pgbackrest_stanza }}"
-    set: "{{ __pgbackrest_restored.backup.label }}"
-    config: "{{ __pgbackrest_local_repository_file if __pgbackrest_source in pgbackrest_members else __pgbackrest_configuration_file }}"
-    repository_copy: "{{ pgbackrest_restore_repository_copy }}"
-    accept_unverified: "{{ pgbackrest_restore_accept_data_loss }}"
-  delegate_to: "{{ __pgbackrest_source }}"
-  ignore_unreachable: "{{ pgbackrest_restore_accept_data_loss | bool }}"
+- name: Verify the selected backup
   when: pgbackrest_restore_plan_only | bool or pgbackrest_restore_repository_copy | length > 0
   vars:
     __pgbackrest_source: >-
       {{ inventory_hostname if pgbackrest_restore_repository_copy
          else pgbackrest_repository_hosts[__pgbackrest_restored.backup.repository | default(1) - 1] }}
+  block:
+    - name: Accept a repository host that is down
+      when: pgbackrest_restore_accept_data_loss | bool
+      block:
+        - name: Test the connection to the repository host
+          ansible.builtin.ping:
+          delegate_to: "{{ __pgbackrest_source }}"
+          register: __pgbackrest_probe
+          ignore_unreachable: true
+          any_errors_fatal: false
+      rescue:
+        - name: Stop the restore on all members
+          ansible.builtin.fail:
+            msg: Ansible cannot run modules on {{ __pgbackrest_source }}. Repair that host, or power it off. Nothing was restored.
+
+    - name: Verify the backup's files on the repository host
+      sutazai.platform.pgbackrest_verify:
+        stanza: "{{ pgbackrest_stanza }}"
+        set: "{{ __pgbackrest_restored.backup.label }}"
+        config: "{{ __pgbackrest_local_repository_file if __pgbackrest_source in pgbackrest_members else __pgbackrest_configuration_file }}"
+        repository_copy: "{{ pgbackrest_restore_repository_copy }}"
+        accept_unverified: "{{ pgbackrest_restore_accept_data_loss }}"
+      delegate_to: "{{ __pgbackrest_source }}"
+      when: __pgbackrest_probe is not unreachable
 
 - name: Print the selected backup and the recovery target
   ansible.builtin.debug:

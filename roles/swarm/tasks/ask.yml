@@ -6,4 +6,5 @@
   loop: "{{ swarm_managers }}"
   delegate_to: "{{ item }}"
   ignore_unreachable: true
+  any_errors_fatal: false
   register: __swarm_found

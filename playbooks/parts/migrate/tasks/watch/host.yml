@@ -10,6 +10,7 @@
       - {path: "/etc/systemd/system/{{ __unit }}.timer", content: "{{ lookup('ansible.builtin.template', 'check.timer.j2') }}"}
   # A failure here must not make the operator repeat a rollback, which would undo one more phase.
   ignore_unreachable: true
+  any_errors_fatal: false
   block:
     - name: Write or remove the replication check's files
       sutazai.platform.files:
