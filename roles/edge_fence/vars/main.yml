@@ -8,7 +8,9 @@ __edge_fence_api: http://127.0.0.1:8500
 __edge_fence_entry: /v1/config/service-defaults/{{ __edge_fence_name }}?consistent
 __edge_fence_server: "{{ inventory_hostname | sutazai.platform.consul_server_for(edge_fence_consul_servers, groups) }}"
 __edge_fence_revision: >-
-  {{ [lookup('sutazai.platform.host_variable', 'gateway_routes', host=groups['gateways'] | default([]) | first | default(''), default={}),
+  {{ [lookup('sutazai.platform.host_variable', 'gateway_routes', 'kong_routes', 'envoy_gateway_routes',
+             host=groups['gateways'] | default([]) | first | default(''), default={}),
+      lookup('sutazai.platform.host_variable', 'haproxy_routes', host=groups['load_balancers'] | default([]) | first | default(''), default={}),
       applications | default([]) | sutazai.platform.application_paths] | to_json(sort_keys=true) | hash('sha256') }}
 __edge_fence_applied:
   host: "{{ inventory_hostname }}"
