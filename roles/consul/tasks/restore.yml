@@ -28,6 +28,16 @@
   ignore_unreachable: true
   any_errors_fatal: false
 
+- name: Fail if a PostgreSQL member runs although Ansible cannot reach it
+  ansible.builtin.wait_for:
+    host: "{{ hostvars[item].platform_address }}"
+    port: 8301
+    state: stopped
+    timeout: 10
+    msg: "{{ item }} is running, but SSH fails, so its Patroni cannot be disconnected. Repair SSH, or power the host off. Nothing was restored."
+  loop: "{{ __consul_patroni_probes.results | default([]) | rejectattr('ping', 'defined') | map(attribute='item') }}"
+  run_once: true
+
 - name: Restore the Consul snapshot
   block:
     - name: Copy the Consul snapshot from the controller
