@@ -4,7 +4,7 @@
 #   -e 'command="python manage.py check"'   the command, which runs without a shell or input; a JSON list also works
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
-  vars: {__skip_down_hosts: true}
+  vars: {__skip_down_hosts: true, __guard_record: false}
 
 - name: Run a command in an application's service
   hosts: "{{ ['swarm_managers', 'agents'] | sutazai.platform.existing_groups(groups) }}"

@@ -40,6 +40,7 @@
 
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
+  vars: {__guard_record: false}
 
 - name: Back up the components other than PostgreSQL
   ansible.builtin.import_playbook: parts/backup.yml

@@ -18,6 +18,7 @@
 
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
+  vars: {__guard_record: false}
 
 # The host still runs, so a cluster that is healthy without it has no other member missing.
 - name: Verify that the clusters are healthy without the host

@@ -18,6 +18,7 @@
 
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
+  vars: {__guard_record: false}
 
 - name: Prepare the test client and the cluster members
   hosts: clients:consul_servers:rabbitmq:redis:postgresql

@@ -5,6 +5,7 @@
 #   -e drill_report_file=FILE     also write the results to this file on the controller, as JSON
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
+  vars: {__guard_record: false}
 
 - name: Run the restore drill
   hosts: all

@@ -2,6 +2,7 @@
 # Same as playbooks/backup.yml -e backup_component=rabbitmq. Only in a checkout: if installed, this folder would hide sutazai.platform.backup.
 - name: Check the controller's keys
   ansible.builtin.import_playbook: ../parts/check_keys.yml
+  vars: {__guard_record: false}
 
 - name: Back up RabbitMQ
   ansible.builtin.import_playbook: ../parts/backup.yml

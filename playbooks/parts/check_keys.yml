@@ -3,6 +3,7 @@
 # Import it before a playbook's first change. Only a run's first import has an effect.
 #   __guard_recovery    true for a disaster recovery, which neither a lock nor an older inventory stops
 #   __guard_only_reads  true if this run will change nothing
+#   __guard_record      false if this run deploys no settings of the inventory
 #   __skip_down_hosts   true for routine work, which goes on without the hosts that are down
 - name: Find the hosts that are down
   ansible.builtin.import_playbook: find_down_hosts.yml

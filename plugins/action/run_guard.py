@@ -23,6 +23,7 @@ OPTIONS = {
     "requests": {"type": "list", "elements": "dict", "default": []},
     "last": {"type": "bool", "default": True},
     "recovery": {"type": "bool", "default": False},
+    "record": {"type": "bool", "default": True},
     "take_lock": {"type": "str", "default": ""},
     "rollback": {"type": "str", "default": ""},
     "wait_seconds": {"type": "int", "default": 0},
@@ -134,6 +135,8 @@ class ActionModule(ActionBase):
         """The revision to record, or None to keep the applied one, and the refusal."""
         revision, lacking = inventory_revision.compare(sources, applied, run_lock.start_time(run))
         if not lacking or self.options["rollback"] == inventory_revision.code(applied):
+            if not self.options["record"]:
+                return None, ""
             if revision.get("changes") and not self._task.check_mode:
                 Display().warning(f"Commit and push {', '.join(revision['changes'])}. Other clones need these changes.")
             return revision, ""

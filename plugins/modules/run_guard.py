@@ -31,6 +31,10 @@ options:
     description: Whether the run is a disaster recovery. It takes the lock of any other kind of run, and accepts an older inventory with a warning.
     type: bool
     default: false
+  record:
+    description: Whether to record the inventory as applied. Turn it off for a run that deploys nothing, so that its branch blocks no other clone.
+    type: bool
+    default: true
   take_lock:
     description: The ID of a run whose lock this run takes. That run then stops.
     type: str

@@ -116,6 +116,15 @@ def test_an_old_commit_is_refused_unless_the_operator_rolls_back(team: Team) -> 
     eventually(lambda: not team.locks())
 
 
+def test_a_backup_from_a_branch_blocks_no_other_clone(team: Team) -> None:
+    backup = '-e{"__guard_record": false}'
+    team.commit("ann", "unmerged")
+    assert not team.run("ann", backup)
+    assert not team.run("bob")
+    assert not team.run("ann")
+    assert "older than" in team.run("bob", backup)  # a backup uploads its inventory to the bucket
+
+
 def test_hosts_that_cannot_store_the_lock_stop_no_run(team: Team) -> None:
     team.commit("ann", "new")
     (team.root / "hosts").mkdir()

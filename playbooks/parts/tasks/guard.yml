@@ -24,6 +24,7 @@
         step: hold
         requests: "{{ __guard_requests.results }}"
         rollback: "{{ platform_rollback | default('') }}"
+        record: "{{ __guard_record | default(true) }}"
         last: "{{ ansible_loop.last }}"
       delegate_to: "{{ item }}"
       loop: "{{ __guard_requests.results | rejectattr('unavailable', 'defined') | map(attribute='item') }}"
