@@ -93,7 +93,7 @@ from contextlib import suppress
 from typing import Any
 from urllib.error import HTTPError
 
-from ansible_collections.sutazai.platform.plugins.module_utils.application_content import daemon, images
+from ansible_collections.sutazai.platform.plugins.module_utils.application_content import daemon, images, stages
 from ansible_collections.sutazai.platform.plugins.module_utils.application_content.trees import ContentError
 from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import send
 from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule
@@ -152,11 +152,15 @@ def build_and_save(given: Mapping[str, Any]) -> str:
         own = {key: str(value) for key, value in build["args"].items() if value is not None}
         arguments = json.dumps({**daemon.platform_arguments(engine), **own})
         options = {"t": name, "buildargs": arguments, "target": build["target"], "networkmode": given["network"]}
+        last_steps: dict[int, str] = {}
         try:
-            daemon.build(engine, given["transfer"], options, logins, timeout)
+            last_steps.update(daemon.build(engine, given["transfer"], options, logins, timeout))
         except daemon.FAILURES as error:
             services = ", ".join(build["services"])
             raise ContentError(f"The build for {services} of {build['application']} failed: {error}") from None
+        finally:
+            if last_steps:
+                stages.replace(engine, name, build["services"][0], last_steps.values())
     archive = f"{given['transfer']}.tar"
     daemon.save(engine, name, archive, timeout)
     os.chown(archive, os.stat(given["transfer"]).st_uid, -1)

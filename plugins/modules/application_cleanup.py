@@ -11,6 +11,7 @@ version_added: 0.2.0
 author: SutazAI platform team (@sutazai)
 description:
   - Deletes the listed applications' file versions and built images, except those in O(keep) and those that a running container uses.
+  - The cached build stages of an application go with its last built image.
   - Also deletes the unused images that M(sutazai.platform.application_images) recorded, unless they have received another tag.
 extends_documentation_fragment: [sutazai.platform.swarm]
 options:
@@ -60,7 +61,7 @@ import tempfile
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.sutazai.platform.plugins.module_utils.application_content import daemon, images
+from ansible_collections.sutazai.platform.plugins.module_utils.application_content import daemon, images, stages
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import (
     CONNECTION_ARGUMENTS,
     Engine,
@@ -92,12 +93,15 @@ class Cleanup:
 
     def built_images(self, keep: set[str]) -> None:
         repositories = {images.built_repository(self.given["registry"], name) for name in self.given["names"]}
+        unused: list[str] = []
+        used: list[str] = []
         for each in self.engine.get("/images/json"):
             names = [*(each.get("RepoTags") or ()), *(each.get("RepoDigests") or ())]
-            if keep.isdisjoint([each["Id"], *names]):
-                for name in names:
-                    if repository_of(name) in repositories:
-                        self.delete_image(name)
+            (unused if keep.isdisjoint([each["Id"], *names]) else used).extend(names)
+        repositories |= set(map(stages.repository, repositories - set(map(repository_of, used))))
+        for name in unused:
+            if repository_of(name) in repositories:
+                self.delete_image(name)
 
     def pulled_images(self, keep: set[str]) -> None:
         for name in self.given["names"]:

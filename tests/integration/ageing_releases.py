@@ -6,6 +6,7 @@ import contextlib
 import os
 import shutil
 import subprocess
+import tarfile
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -42,6 +43,26 @@ class Releases:
         }.items():
             result = run_module(module, common | options)
             assert not result.get("failed"), result
+
+    def build(self, code: str, fails: bool = False) -> dict:
+        """Builds two stages, of which only the second step of the first one depends on the code."""
+        dockerfile = "FROM scratch\nCOPY libraries /\nCOPY code /\nFROM scratch\nCOPY --from=0 /code /program\n"
+        files = {".sutazai.Dockerfile": dockerfile + "COPY missing /" * fails, "libraries": "", "code": code}
+        with tarfile.open(context := self.registry.here / code, "w") as archive:
+            for name, text in files.items():
+                (self.registry.here / name).write_text(text)
+                archive.add(self.registry.here / name, name)
+        build = {"application": "shop", "services": ["api"], "published": False, "args": {}, "target": ""}
+        options = {"registry": REGISTRY_NAME, "registry_urls": {}, "ca_file": "", "logins": {"shop": []}}
+        options |= {"names": [f"{REGISTRY_NAME}/{REPOSITORY}:{code}"], "build": build, "transfer": str(context)}
+        return run_module("application_builds", options | {"socket": str(self.socket)})
+
+    def keep_only(self, *tags: str) -> set[str]:
+        """Returns all remaining images, including those of single steps."""
+        options = {"names": ["shop"], "registry": REGISTRY_NAME, "directory": str(self.registry.here / "files")}
+        keep = [f"{REGISTRY_NAME}/{REPOSITORY}:{tag}" for tag in tags]
+        assert not run_module("application_cleanup", options | {"socket": str(self.socket), "keep": keep}).get("failed")
+        return set(self.docker("images", "--all", "--quiet").split())
 
     def in_registry(self) -> list[str]:
         """The digests of the images whose layers can be downloaded."""

@@ -311,3 +311,18 @@ def test_an_operators_stop_is_not_undone(platform: Platform) -> None:
     (platform.disk / "other").unlink()
     done = platform.back_up("full")
     assert done.returncode and "stop file exists" in done.stdout + done.stderr
+
+
+@pytest.mark.skipif(not ageing_releases.AVAILABLE, reason="needs docker-registry, skopeo and dockerd")
+def test_only_the_last_builds_stages_stay(tmp_path_factory):
+    with ageing_releases.releases(tmp_path_factory.mktemp("disk"), tmp_path_factory.mktemp("run")) as node:
+        assert node.build("one")["changed"]
+        first = node.keep_only("one")
+        for code in ("two", "three"):
+            assert "missing" in node.build(code, fails=True)["msg"]
+            after_failure = node.keep_only("one")
+            assert first < after_failure and len(after_failure) == 5
+        assert node.build("four")["changed"]
+        last = node.keep_only("four")
+        assert (len(first), len(last), len(first & last)) == (3, 3, 1)  # the libraries came from the cache
+        assert node.keep_only() == set()

@@ -7,8 +7,9 @@ import base64
 import http.client
 import json
 import os
+import re
 import shutil
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import closing
 from typing import Any
 from urllib.parse import quote, urlencode
@@ -49,7 +50,8 @@ def platform_arguments(engine: Engine) -> dict[str, str]:
 
 def build(
     engine: Engine, context: str, query: Mapping[str, str], logins: Iterable[Mapping[str, Any]], timeout: int
-) -> None:
+) -> Iterator[tuple[int, str]]:
+    """After each step, yields the number of the stage and the short ID of the step's image."""
     accounts: dict[str, dict[str, str]] = {}
     for each in logins:
         host = login_host(each["registry"]) or "https://index.docker.io/v1/"
@@ -65,10 +67,13 @@ def build(
         response = connection.getresponse()
         if response.status != 200:
             raise ContentError(response.read().decode(errors="replace").strip())
-        output = ""
+        output, stage = "", 0
         for line in response:
             message = json.loads(line) if line.strip() else {}
             output = (output + message.get("stream", ""))[-2000:]
+            if step := re.fullmatch(r" ---> ([0-9a-f]{12})\n", message.get("stream", "")):
+                yield stage, step[1]
+            stage += "aux" in message  # follows each stage
             if message.get("error"):
                 raise ContentError(f"{message['error']}\nThe end of the build's output:\n{output}")
 
