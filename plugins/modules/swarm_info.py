@@ -44,7 +44,7 @@ options:
     type: bool
     default: false
   wait_seconds:
-    description: Time to wait for the Swarm to become healthy, in seconds.
+    description: Time to wait for this host to leave the state C(pending), and for the Swarm to become healthy, in seconds.
     type: int
     default: 0
 attributes:
@@ -133,7 +133,9 @@ def health(engine: Engine, members: list[dict[str, Any]]) -> tuple[list[dict[str
 def daemon_info(engine: Engine, deadline: float) -> dict[str, Any]:
     while True:
         try:
-            return dict(engine.get("/info")) if engine.there() else {}
+            info = dict(engine.get("/info")) if engine.there() else {}
+            if model.local_of(info).state != "pending" or time.monotonic() >= deadline:
+                return info
         except (EngineRefused, EngineUnreachable):
             if time.monotonic() >= deadline:
                 raise

@@ -93,10 +93,10 @@ def node_of(answer: dict[str, Any]) -> Node:
 
 
 def choose_seed(found: dict[str, Local | None], order: list[str]) -> tuple[str, bool]:
-    """The manager that the others join, and whether a new Swarm is made there.
+    """The manager that the others join, and whether to create a new Swarm there.
 
-    `found` has what each manager host's engine says, None for a host that didn't answer. A Swarm that is there is always
-    kept: a new one is made only when every manager host answered and none is, or is becoming, a member.
+    `found` has each manager's state, or None if the host did not respond. A new Swarm needs every manager to be inactive,
+    because the managers of an existing Swarm are `pending` until they have elected a leader.
     """
     locked = [name for name in order if (local := found.get(name)) and local.state == "locked"]
     if locked:
@@ -119,7 +119,7 @@ def choose_seed(found: dict[str, Local | None], order: list[str]) -> tuple[str, 
             "No working manager was found, and these unreachable hosts may belong to an existing Swarm: "
             f"{', '.join(silent)}. Start the hosts, or remove them from swarm_managers."
         )
-    members = [name for name in order if (local := found[name]) and local.state in ("active", "error")]
+    members = [name for name in order if (local := found[name]) and local.state != "inactive"]
     if members:
         raise CannotForm(
             f"{', '.join(members)} already belong to a Swarm that has no working manager in swarm_managers. The Swarm "

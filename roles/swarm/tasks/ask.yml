@@ -5,6 +5,7 @@
   block:
     - name: Query the Swarm state of each manager
       sutazai.platform.swarm_info:
+        wait_seconds: "{{ swarm_health_timeout_seconds }}"
       loop: "{{ swarm_managers }}"
       delegate_to: "{{ item }}"
       ignore_unreachable: true

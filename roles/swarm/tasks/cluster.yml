@@ -23,6 +23,7 @@
 
 - name: Query this host's Swarm membership
   sutazai.platform.swarm_info:
+    wait_seconds: "{{ swarm_health_timeout_seconds }}" # a member that is still starting must not leave and join again
   register: __swarm_local
 
 - name: Join this host to the Swarm

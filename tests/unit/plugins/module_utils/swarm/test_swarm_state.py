@@ -122,7 +122,7 @@ def test_a_swarm_is_only_made_where_no_host_can_have_one(hosts):
         _, new = model.choose_seed(found, names)
     except model.CannotForm:
         return
-    assert not new or all(one is not None and one.state in ("inactive", "pending") for one in found.values())
+    assert not new or all(one is not None and one.state == "inactive" for one in found.values())
 
 
 @pytest.mark.parametrize(
