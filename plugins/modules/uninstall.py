@@ -9,6 +9,7 @@ short_description: Stop and remove the platform's services, packages and files
 version_added: "0.3.0"
 description:
   - The playbook C(sutazai.platform.uninstall) runs this module.
+  - A path in O(roles[].data) stays, even if it is also a unit's file or a program.
   - Also removes the platform's entries from C(/etc/hosts), C(/etc/resolv.conf), nftables and the system's trust store.
 options:
   roles:
@@ -172,6 +173,7 @@ def main() -> None:
     if purge and (wrong := [path for path in data if removal.is_on_network(path, mounted())]):
         module.fail_json(msg=f"{wrong[0]} is on a network file system. Unmount it, or omit uninstall_delete_data.")
     files = removal.unit_files(wanted["units"]) + removal.matching(wanted["programs"])
+    files = [path for path in files if path not in data]
     texts, packages = name_resolution(module), installed_packages(module, wanted["packages"], purge)
     apt = ["apt-get", "--yes", "--quiet", "--option=DPkg::Lock::Timeout=300", "purge" if purge else "remove", *packages]
     removed = re.findall(r"^(?:Remv|Purg) (\S+)", run(module, *apt, "--simulate"), re.MULTILINE) if packages else []

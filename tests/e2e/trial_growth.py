@@ -122,6 +122,7 @@ def test_an_uninstallation_keeps_the_data_for_the_next_installation():
     assert uninstall() != {"0"}
     assert on_every_host(LEFT_RUNNING) == set()
     assert uninstall() == {"0"}
+    assert on_every_host("ls -L /etc/systemd/system/docker.service.requires") == {"sutazai-application-network.service"}
     under_load.play("site.yml", lab=LAB)
     assert all({"trial", "kept"} <= set(texts) for texts in stored_texts(ledger.edge, "again"))
     assert ledger.losses() == {}

@@ -129,14 +129,21 @@ __uninstall_roles:
     units: [victorialogs]
     programs: [/usr/local/bin/victoria-logs]
     data: ["{{ victorialogs_data_directory | default('/var/lib/victorialogs') }}"]
-  log_shipper: {packages: [rsyslog-elasticsearch]}
+  log_shipper:
+    packages: [rsyslog-elasticsearch]
+    # Without them, the default rsyslog would copy the journal to /var/log, also after the next installation.
+    data: [/etc/systemd/system/rsyslog.service.d/sutazai.conf, /etc/systemd/system/syslog.socket.d/sutazai.conf]
+  application_network:
+    data: # the next Docker daemon starts the applications at once, so it must load their isolation first
+      - /etc/sutazai-applications.nft
+      - /etc/systemd/system/sutazai-application-network.service
+      - /etc/systemd/system/docker.service.requires/sutazai-application-network.service
   # The entry base covers these roles.
   firewall: {}
   swarm: {}
   runtime: {}
   agent: {}
   registrar: {}
-  application_network: {}
   application_proxy: {}
   autoscaler: {}
   redis_copier: {}
