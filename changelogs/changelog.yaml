@@ -79,6 +79,9 @@ releases:
       bugfixes:
         - On Debian 12, ``rolling_reboot`` starts the drained services of a host that needs no reboot.
         - With ``any_errors_fatal``, a host that is down no longer ends ``silence``, ``test_alert`` or the first step of its own removal.
+        - The playbook ``site`` waits for Swarm managers that have no leader yet. Before, it could replace their Swarm with an empty one.
+        - A build deletes the intermediate stages of the previous build.
+        - Kong starts again after it was killed.
         - A query that the kernel kills no longer stops Patroni.
         - A restore of Consul keeps Patroni's keys. Before, it ended the pause, and brought back an earlier leader.
         - Fabio keeps its routes while the local Consul agent restarts. Before, POST requests to applications could get 503.
