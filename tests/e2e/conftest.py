@@ -227,3 +227,11 @@ def pytest_configure(config):
     config.addinivalue_line("markers", "hosts(*groups): the groups whose hosts a test runs on")
     config.addinivalue_line("markers", "disruptive: stops a service that other tests use, so it runs alone")
     config.addinivalue_line("markers", "unit(*names): the systemd units that a test is about")
+
+
+@pytest.fixture
+def forget_revision(platform):
+    """For a test that applies a commit. The guard would afterwards reject the lab's own inventory, which is not in Git."""
+    yield
+    for node in platform.group("consul_servers"):
+        node.run("rm -f /var/lib/sutazai-revision")

@@ -54,6 +54,7 @@ def test_a_second_controller_is_rejected_before_any_change(platform: Platform, t
     assert before and files(platform) == before
 
 
+@pytest.mark.usefixtures("forget_revision")
 def test_site_from_a_fresh_clone_changes_nothing(platform: Platform, tmp_path: Path) -> None:
     assert LAB.state_in_inventory, "This lab has the inventory of an earlier release. Create a new lab."
     home, repository, clone = tmp_path / "home", tmp_path / "repository", tmp_path / "another path"

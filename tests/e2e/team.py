@@ -77,14 +77,12 @@ def serves(nodes, release: str) -> bool:
 
 
 @pytest.fixture
-def repository(platform):
+def repository(forget_revision):
     git("init")
     git("add", "--force", "inventory")
     git("commit", "-m", "Add the inventory")
     yield
     shutil.rmtree(LAB.project / ".git")
-    for node in platform.group("consul_servers"):
-        node.run("rm -f /var/lib/sutazai-revision")
 
 
 def test_a_second_run_and_an_old_commit_are_refused(platform, repository):
