@@ -101,6 +101,7 @@ def test_a_second_run_and_an_old_commit_are_refused(platform, repository):
         git("checkout", "-")
     assert "This inventory is older" in refusal and set(re.findall(r"changed=(\d+)", refusal)) == {"0"}
     assert statuses(nodes, leaked) == {401}
+    assert "sutazai-outdated-edge" not in nodes[0].run("journalctl --unit=consul --since=-5s")
 
 
 @contextlib.contextmanager

@@ -24,5 +24,6 @@
         method: PUT
         body_format: json
         body: {Kind: service-defaults, Name: "{{ __edge_fence_name }}", Meta: "{{ __edge_fence_wanted_marks }}"}
-      when: __edge_fence_available and __edge_fence_wanted_marks != __edge_fence_marks
+      # Without the entry, Consul logs an error for each of the fences' queries.
+      when: __edge_fence_available and (__edge_fence_found.status == 404 or __edge_fence_wanted_marks != __edge_fence_marks)
       changed_when: true
