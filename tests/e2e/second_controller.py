@@ -62,7 +62,8 @@ def test_site_from_a_fresh_clone_changes_nothing(platform: Platform, tmp_path: P
     (tmp_path / "password").write_text("the-vault-password-of-this-test")
     environment = {
         **os.environ,
-        **converge.plain_environment(LAB),
+        **converge.environment(LAB),
+        "ANSIBLE_CACHE_PLUGIN": "ansible.builtin.memory",
         "HOME": str(home),
         "USER": "second",
         "LOGNAME": "second",
