@@ -38,6 +38,13 @@ options:
     elements: str
     version_added: "0.3.0"
     default: []
+  kept_file:
+    description:
+      - Holds the keys of O(keep_prefixes) until they are written back, so that a failed restore can be repeated.
+      - The next run ignores the file if one of those keys has been written since the restore.
+    type: path
+    version_added: "0.3.0"
+    default: /run/consul-restore-kept.json
   binary:
     description: Path of the Consul binary, which is used to verify the snapshot.
     type: path
@@ -79,9 +86,11 @@ keys_after:
 import gzip
 import json
 import os
+from pathlib import Path
 from urllib.parse import quote
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.sutazai.platform.plugins.module_utils.common import durable
 from ansible_collections.sutazai.platform.plugins.module_utils.consul import snapshot as consul_snapshot
 from ansible_collections.sutazai.platform.plugins.module_utils.consul.api import (
     CONNECTION_ARGUMENTS,
@@ -92,14 +101,14 @@ from ansible_collections.sutazai.platform.plugins.module_utils.consul.api import
 )
 
 
-def inspect(module: AnsibleModule) -> str:
+def inspect(module: AnsibleModule) -> dict:
     path = module.params["path"]
     if not os.path.isfile(path):
         module.fail_json(msg=f"The snapshot {path} does not exist on this host.")
     code, out, error = module.run_command([module.params["binary"], "snapshot", "inspect", "-format=json", path])
     if code != 0:
         module.fail_json(msg=f"{path} is not a valid Consul snapshot: {error.strip() or out.strip()}")
-    return consul_snapshot.summary(consul_snapshot.kinds(json.loads(out)))
+    return json.loads(out)
 
 
 def contains(path: str, token: bytes) -> bool:
@@ -131,9 +140,8 @@ def config_entries(api: ConsulApi) -> list[dict]:
     return [entry for kind in kinds for entry in read(api, f"/v1/config/{kind}", f"config entries {kind}")]
 
 
-def keeping(api: ConsulApi, prefix: str) -> list[dict]:
-    """The operations of a transaction that returns the prefix to its current state."""
-    entries = read(api, f"/v1/kv/{quote(prefix)}?recurse&consistent", f"the keys of {prefix}")
+def keeping(prefix: str, entries: list[dict]) -> list[dict]:
+    """The operations of a transaction that returns the prefix to these entries."""
     writes = [
         {"KV": {"Verb": "set", "Key": each["Key"], "Value": each["Value"], "Flags": each["Flags"]}}
         for each in entries
@@ -142,8 +150,22 @@ def keeping(api: ConsulApi, prefix: str) -> list[dict]:
     return [{"KV": {"Verb": "delete-tree", "Key": prefix}}, *writes] if entries else []
 
 
-def restore(module: AnsibleModule, api: ConsulApi) -> None:
-    kept = [operation for prefix in module.params["keep_prefixes"] for operation in keeping(api, prefix)]
+def save_kept_keys(api: ConsulApi, prefixes: list[str], file: Path, snapshot_index: int) -> list[dict]:
+    """After an unfinished restore, Consul has the snapshot's keys, and only the file has those to keep."""
+    found = {each: read(api, f"/v1/kv/{quote(each)}?recurse&consistent", f"the keys of {each}") for each in prefixes}
+    saved = json.loads(file.read_bytes()) if file.exists() else {}
+    if saved and all(entry["ModifyIndex"] <= saved["index"] for entries in found.values() for entry in entries):
+        kept, snapshot_index = saved["kept"], max(snapshot_index, saved["index"])
+    else:
+        kept = [operation for prefix, entries in found.items() for operation in keeping(prefix, entries)]
+    if kept:
+        durable.write(file, json.dumps({"index": snapshot_index, "kept": kept}), 0o600)
+    return kept
+
+
+def restore(module: AnsibleModule, api: ConsulApi, snapshot_index: int) -> None:
+    kept_file = Path(module.params["kept_file"])
+    kept = save_kept_keys(api, module.params["keep_prefixes"], kept_file, snapshot_index)
     with open(module.params["path"], "rb") as handle:
         answer = api.put("/v1/snapshot", handle.read())
     if not answer.ok:
@@ -161,6 +183,7 @@ def restore(module: AnsibleModule, api: ConsulApi) -> None:
     if kept:
         written = patiently(lambda: api.put("/v1/txn", kept), module.params["wait_seconds"])
         api.demand(written, "The snapshot was restored, but writing back the keys of keep_prefixes failed")
+    kept_file.unlink(missing_ok=True)
 
 
 def main() -> None:
@@ -172,13 +195,15 @@ def main() -> None:
             "replace_data": {"type": "bool", "default": False},
             "accept_other_token": {"type": "bool", "default": False},
             "keep_prefixes": {"type": "list", "elements": "str", "default": []},
+            "kept_file": {"type": "path", "default": "/run/consul-restore-kept.json"},
             "binary": {"type": "path", "default": "/usr/local/bin/consul"},
             "wait_seconds": {"type": "int", "default": 60},
         },
         supports_check_mode=True,
     )
     api = ConsulApi(module.params)
-    result = {"changed": True, "snapshot": inspect(module), "keys_before": 0}
+    inspected = inspect(module)
+    result = {"changed": True, "snapshot": consul_snapshot.summary(consul_snapshot.kinds(inspected)), "keys_before": 0}
     try:
         keys = read(api, "/v1/kv/?keys", "the keys")
         result["keys_before"] = len(keys)
@@ -197,7 +222,7 @@ def main() -> None:
                 "-e consul_restore_accept_other_token=true, and then put that token into the inventory."
             )
         if not module.check_mode:
-            restore(module, api)
+            restore(module, api, inspected["Meta"]["Index"])
             result["keys_after"] = len(read(api, "/v1/kv/?keys", "the keys", module.params["wait_seconds"]))
     except (Refused, Unreachable) as error:
         module.fail_json(msg=str(error), **result)

@@ -256,10 +256,30 @@ def test_a_restore_keeps_the_current_keys_of_a_prefix(agent, tmp_path):
     for key, value in {"service/db/sync": "new", "service/db/empty": "", "service/db2/sync": "new"}.items():
         consul(agent, TOKEN, "kv", "put", key, value)
     options = {"url": agent, "token": TOKEN, "path": path, "binary": BINARY, "replace_data": True}
+    options["kept_file"] = str(tmp_path / "kept")
     assert run("consul_snapshot_restore", keep_prefixes=["service/db/", "service/lost/"], **options)["changed"]
     assert consul(agent, TOKEN, "kv", "get", "-recurse", "service/").split() == [
         *("service/db/empty:", "service/db/sync:new", "service/db2/sync:old", "service/lost/sync:old")
     ]
+
+
+@pytest.mark.parametrize(("meanwhile", "expected"), [(None, "new"), ("newer", "newer")])
+def test_a_repeated_restore_keeps_the_keys_from_before_the_failed_one(agent, tmp_path, meanwhile, expected):
+    run("consul_cluster", url=agent, token=TOKEN, bootstrap=True)
+    consul(agent, TOKEN, "kv", "put", "service/db/sync", "old")
+    path, kept, other = take_backup(agent, TOKEN, tmp_path / "backups"), tmp_path / "kept", str(uuid.uuid4())
+    body = json.dumps({"SecretID": other, "Policies": [{"Name": "global-management"}]}).encode()
+    request = urllib.request.Request(f"{agent}/v1/acl/token", body, {"X-Consul-Token": TOKEN}, method="PUT")
+    urllib.request.urlopen(request, timeout=30).close()
+    consul(agent, TOKEN, "kv", "put", "service/db/sync", "new")
+    options = {"url": agent, "path": path, "binary": BINARY, "replace_data": True}
+    options |= {"keep_prefixes": ["service/db/"], "kept_file": str(kept)}
+    assert run("consul_snapshot_restore", token=other, accept_other_token=True, **options)["failed"]
+    assert (consul(agent, TOKEN, "kv", "get", "service/db/sync").strip(), kept.exists()) == ("old", True)
+    if meanwhile:
+        consul(agent, TOKEN, "kv", "put", "service/db/sync", meanwhile)
+    assert not run("consul_snapshot_restore", token=TOKEN, **options).get("failed")
+    assert (consul(agent, TOKEN, "kv", "get", "service/db/sync").strip(), kept.exists()) == (expected, False)
 
 
 def test_what_is_no_snapshot_is_refused(agent, tmp_path):

@@ -50,5 +50,5 @@ def unknown_token() -> str:
     return (
         "The snapshot was restored, but it does not contain the current management token (consul_management_token, by default "
         "platform_consul_management_token). Set that variable to the token that was valid when the snapshot was taken. "
-        "Then run the playbook again, with this snapshot or a newer one."
+        "Then run the playbook again, with this snapshot."
     )

@@ -69,12 +69,26 @@
         replace_data: "{{ consul_restore_replace_data }}"
         accept_other_token: "{{ consul_restore_accept_other_token }}"
         keep_prefixes: "{{ __consul_patroni_prefixes }}"
+        kept_file: &kept /run/consul-restore-kept.json
         wait_seconds: "{{ consul_wait_seconds }}"
         timeout_seconds: 300
       delegate_to: "{{ __consul_restore.host }}"
       run_once: true
       register: __consul_restored
   always:
+    - name: Check whether Patroni's keys are still the snapshot's
+      ansible.builtin.stat:
+        path: *kept
+      delegate_to: "{{ __consul_restore.host }}"
+      run_once: true
+      register: __consul_unfinished
+
+    - name: Print that Patroni stays disconnected
+      sutazai.platform.display_text:
+        lines: ["WARNING: Patroni stays disconnected from Consul until this restore passes. Run it again with the same snapshot, before any other playbook."]
+      run_once: true
+      when: __consul_unfinished.stat.exists
+
     - name: Connect Patroni to Consul again
       ansible.builtin.command: *proxy
       vars: {__verb: start}
@@ -82,6 +96,7 @@
       loop: "{{ __consul_patroni_probes.results | default([]) | selectattr('ping', 'defined') | map(attribute='item') }}"
       run_once: true
       changed_when: false # it ran before the restore too
+      when: not __consul_unfinished.stat.exists
 
     - name: Remove the temporary copy of the snapshot
       sutazai.platform.files:
