@@ -21,7 +21,7 @@ releases:
         - Workers, agents, load balancers and the PostgreSQL leader give up their roles while only their peers can work.
         - The playbook ``failover_test`` tests the whole platform, with broken links, frozen hosts or units, and seeded schedules.
         - Playbooks that change hosts lock the platform, and reject an inventory that is older than the applied one.
-        - Keys, releases and the settings of stateless components can change while a host is down. A returning host serves no revoked key.
+        - Keys, releases and the settings of stateless components can change while a host is down. A returning or isolated host stops its edge until it is current.
         - New inventories keep their state in ``.state``, which Git shares. The playbook ``move_state`` converts an existing inventory.
         - New inventories have a history retention, and disk budgets for the history, backups, metrics and logs. Backups stop before the disk is full.
         - Hosts install security updates unattended, except those that restart a service of the platform.
