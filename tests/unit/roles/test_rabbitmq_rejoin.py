@@ -181,6 +181,8 @@ def test_the_probe_needs_only_the_peers_kernel(monkeypatch):
         assert not REJOIN["reachable"]("rabbit@127.0.0.1", 0.2)
         server.listen()
         assert REJOIN["reachable"]("rabbit@127.0.0.1")
+        with server.accept()[0] as connection:
+            assert connection.recv(9) == b"\0\1n"  # epmd would log an empty connection
 
 
 def test_the_members_are_read_from_the_roles_file(monkeypatch, tmp_path):
