@@ -62,8 +62,11 @@ def is_current(unit: str) -> bool | None:
 def may_run(unit: str) -> bool:
     current = is_current(unit)
     if current and not (CONFIRMED / unit).exists():
+        # As the role writes them, whatever the unit's umask is. Otherwise the next run would report a change.
         CONFIRMED.mkdir(exist_ok=True)
-        (CONFIRMED / unit).write_text("\n", encoding="ascii")  # as the role writes it
+        CONFIRMED.chmod(0o755)
+        (CONFIRMED / unit).write_text("\n", encoding="ascii")
+        (CONFIRMED / unit).chmod(0o644)
     elif current is False:
         (CONFIRMED / unit).unlink(missing_ok=True)
     return (CONFIRMED / unit).exists()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import importlib.util
 import json
+import os
 import socket
 import threading
 import time
@@ -58,6 +59,16 @@ def fence(tmp_path, monkeypatch):
 def test_a_unit_starts_after_a_boot_only_if_consul_confirms_it(fence, response, starts):
     fence.consul.response = response
     assert fence.may_run("haproxy") is starts
+
+
+def test_the_confirmation_has_the_roles_modes_under_any_umask(fence):
+    fence.consul.response = (404, None)
+    umask = os.umask(0o027)
+    try:
+        assert fence.may_run("haproxy")
+    finally:
+        os.umask(umask)
+    assert [path.stat().st_mode & 0o777 for path in (fence.CONFIRMED, fence.CONFIRMED / "haproxy")] == [0o755, 0o644]
 
 
 def test_a_running_unit_survives_an_outage_of_consul_but_not_a_mark(fence):
