@@ -76,7 +76,7 @@
       run_once: true
       register: __consul_restored
   always:
-    - name: Check whether Patroni's keys are still the snapshot's
+    - name: Find the saved keys that the restore has not written back
       ansible.builtin.stat:
         path: *kept
       delegate_to: "{{ __consul_restore.host }}"
