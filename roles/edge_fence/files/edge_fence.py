@@ -76,7 +76,8 @@ def wait(unit: str) -> None:
     if not may_run(unit):
         print(
             f"{unit} waits until Consul confirms that this host has missed no change of API keys or routes. "
-            "If it has, or if Consul has no quorum, run the playbook sutazai.platform.gateway.",
+            "If it has, run the playbook sutazai.platform.gateway. "
+            "If Consul has no quorum, see docs/operate/changes.md#start-the-edge-without-a-quorum.",
             flush=True,
         )
         while not may_run(unit):

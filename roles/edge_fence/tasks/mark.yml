@@ -1,5 +1,5 @@
 ---
-# A leaked key must be revocable while Consul is unavailable, so release.yml reports that case after the change.
+# The edge must be able to start while Consul is unavailable, so release.yml reports that case after the change.
 - name: Update the marks of the outdated edge hosts in Consul
   when: inventory_hostname == ansible_play_batch[0] # run_once would end the play if the server is unreachable
   delegate_to: "{{ __edge_fence_server }}"
