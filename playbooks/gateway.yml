@@ -3,7 +3,7 @@
 # is set, their virtual IP. Both groups are optional. Gateways are updated one at a time, so that the others keep serving requests.
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
-  vars: {__skip_down_hosts: true}
+  vars: {__skip_down_hosts: true, __skip_without_quorum: true}
 
 - name: Keep the edge hosts that are down from returning with old keys
   hosts: &edge "{{ ['gateways', 'load_balancers'] | sutazai.platform.existing_groups(groups) if groups['consul_servers'] | default([]) else [] }}"
@@ -37,6 +37,7 @@
   vars:
     __gateway_engine: "{{ gateway_engine | default('kong') }}"
     __edge_fence_enabled: &fenced "{{ groups['consul_servers'] | default([]) | length > 0 }}"
+    __edge_registers_last: true
 
 - name: Restart the reconfigured gateways and verify all gateways
   ansible.builtin.import_playbook: parts/restart/gateway.yml
@@ -47,7 +48,7 @@
   become: true
   gather_facts: "{{ __gather_facts | default(omit) }}"
   gather_subset: [min, network, hardware, virtual]
-  vars: {__edge_fence_enabled: *fenced}
+  vars: {__edge_fence_enabled: *fenced, __edge_registers_last: true}
   roles:
     - role: sutazai.platform.haproxy
       tags: [gateway, load_balancers, haproxy]
@@ -86,13 +87,32 @@
         name: sutazai.platform.edge_fence
         tasks_from: release
 
+# After all hosts have the new keys, because a registration fails without a Consul quorum.
+- name: Register the gateways in Consul
+  hosts: "{{ 'gateways' | sutazai.platform.existing_groups(groups) }}"
+  become: true
+  gather_facts: false
+  tags: *gateways
+  tasks:
+    - name: Register the gateway
+      ansible.builtin.include_role:
+        name: "sutazai.platform.{{ gateway_engine | default('kong') }}"
+        tasks_from: register
+
 # Last, because the CA connects to the virtual IP address.
-- name: Order the load balancers' ACME certificates
+- name: Register the load balancers in Consul and order their ACME certificates
   hosts: "{{ 'load_balancers' | sutazai.platform.existing_groups(groups) }}"
   become: true
   gather_facts: false
   tags: [gateway, load_balancers, haproxy]
   tasks:
+    - name: Register the load balancer
+      ansible.builtin.include_role:
+        name: sutazai.platform.haproxy
+        tasks_from: register
+        apply: {tags: [haproxy_register]}
+      tags: [haproxy_register]
+
     - name: Order and install the missing ACME certificates
       ansible.builtin.include_role:
         name: sutazai.platform.haproxy

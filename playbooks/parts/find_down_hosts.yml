@@ -1,6 +1,7 @@
 ---
 # Puts the hosts that are down into the group platform_down, which the filter existing_groups removes from later plays.
 # It runs once, before the key check, and only if the run's own playbook sets __skip_down_hosts. See docs/operate/changes.md#while-a-host-is-down.
+# With __skip_without_quorum, the hosts that --limit leaves out may be down even if they are the majority.
 - name: Find the hosts that are down
   # hostvars is undefined before a run's first play.
   hosts: >-
@@ -34,7 +35,7 @@
         groups: [platform_down]
       loop: >-
         {{ ansible_play_batch | map('extract', hostvars) | map(attribute='__down_probes.results', default=[]) | flatten
-           | sutazai.platform.down_hosts(groups['consul_servers']) }}
+           | sutazai.platform.down_hosts(groups['consul_servers'], __outside if __skip_without_quorum | default(false) else []) }}
       changed_when: false # a group in memory
 
     - name: Name the hosts that the run skips

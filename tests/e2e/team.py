@@ -219,3 +219,21 @@ def test_a_host_that_has_missed_no_change_returns_by_itself(platform):
     eventually(lambda: statuses([down], current_key()) == {200}, "the host that has returned")
     print(f"\n{down.name} served requests {time.monotonic() - returned:.0f} s after its isolation")
     assert [name for name in before if platform.nodes[name].run(started) != before[name]] == [down.name]
+
+
+def test_the_last_host_gets_a_new_key_without_a_quorum(platform):
+    survivor, *others = nodes = platform.group("load_balancers")
+    for node in others:
+        docker("kill", node.name)
+    try:
+        leaked, new = replace_key()
+        output = run("gateway", f"--limit={survivor.name}", *DEFAULT_TIMEOUT, fails=True)
+        assert "This run's hosts are updated" in output
+        assert statuses([survivor], leaked) == {401}
+        assert not statuses([survivor], new) & {0, 401}  # the agents need Consul
+    finally:
+        for node in others:
+            docker("start", node.name)
+    eventually(lambda: statuses([survivor], new) == {200}, "the quorum", 600)
+    run("gateway")
+    assert statuses(nodes, leaked) == {401}

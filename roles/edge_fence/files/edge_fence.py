@@ -77,7 +77,7 @@ def wait(unit: str) -> None:
         print(
             f"{unit} waits until Consul confirms that this host has missed no change of API keys or routes. "
             "If it has, run the playbook sutazai.platform.gateway. "
-            "If Consul has no quorum, see docs/operate/changes.md#start-the-edge-without-a-quorum.",
+            "If Consul has no quorum, add --limit with the hosts that are up.",
             flush=True,
         )
         while not may_run(unit):

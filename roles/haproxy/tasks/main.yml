@@ -20,6 +20,7 @@
   ansible.builtin.include_tasks:
     file: register.yml
     apply: {tags: [haproxy, haproxy_register]}
+  when: not __edge_registers_last | default(false)
   tags: [haproxy, haproxy_register]
 - name: Set up or remove the renewal of ACME certificates
   ansible.builtin.include_tasks:

@@ -14,3 +14,4 @@
   ansible.builtin.import_tasks: service.yml
 - name: Register Kong in Consul
   ansible.builtin.include_tasks: register.yml
+  when: not __edge_registers_last | default(false)

@@ -134,6 +134,11 @@ def test_a_run_skips_only_a_minority_that_is_down(states, skipped):
     assert down_hosts(results, ["a", "b", "c"]) == skipped
 
 
+def test_without_a_quorum_a_run_skips_only_the_hosts_that_it_may():
+    results = [{"item": "a", "rc": 0}, *({"item": host, "unreachable": True, "msg": "timed out"} for host in "bc")]
+    assert down_hosts(results, ["a", "b", "c"], ["c"]) == ["c"]
+
+
 def test_plays_and_delegations_avoid_a_host_that_is_down():
     groups = {"all": list("abcdef"), "platform_down": ["a"]}
     assert existing_groups("all:absent", groups) == ["all", "!platform_down"]
