@@ -72,6 +72,7 @@ releases:
         - swarm - ``swarm_heartbeat_seconds`` sets how long a stalled host keeps its containers.
       security_fixes:
         - If a role's variable was invalid, Ansible's error showed secrets such as the Consul management token. Rotate those that are in saved logs.
+        - pki - a new CA key is encrypted in the PKCS8 format, which slows down guessing its passphrase. Existing keys stay as they are.
         - With Fabio 1.7.3, a double-encoded path could reach a service that the gateway had not authorized.
         - docker - the role installs ``apparmor`` where the kernel enables it. Without the package, containers ran unconfined.
         - The migration's PostgreSQL subscriptions verify the other server.

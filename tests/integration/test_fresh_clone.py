@@ -113,11 +113,16 @@ def test_the_file_modes_of_a_clone_cause_no_change(tmp_path: Path) -> None:
     put(tmp_path, {"ca.yml": [{"hosts": "all", "gather_facts": False, "vars": checked, "tasks": [task]}]})
     assert "Commit and push" in play(tmp_path / "ca.yml", tmp_path / "first")
     assert (tmp_path / "first/.state/pki/ca.key").stat().st_mode & 0o777 == 0o600
+    assert "BEGIN ENCRYPTED PRIVATE KEY" in (tmp_path / "first/.state/pki/ca.key").read_text()
     commit(tmp_path / "first")
     for umask in (0o002, 0o077):
         subprocess.run(["git", "clone", "--quiet", "first", str(umask)], cwd=tmp_path, check=True, umask=umask)
         assert "changed=0" in play(tmp_path / "ca.yml", tmp_path / str(umask))
         assert git(tmp_path / str(umask), "status", "--porcelain") == ""
+    key = tmp_path / "first/.state/pki/ca.key"  # in the format of earlier releases
+    convert = ["openssl", "ec", "-aes256", "-in", key, "-passin", "pass:secret", "-passout", "pass:secret"]
+    key.write_bytes(subprocess.check_output(convert))
+    assert "BEGIN EC PRIVATE KEY" in key.read_text() and "changed=0" in play(tmp_path / "ca.yml", tmp_path / "first")
 
 
 def test_a_clone_keeps_the_deployed_builds_and_gives_a_new_host_the_same_image(tmp_path: Path) -> None:

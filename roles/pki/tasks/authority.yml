@@ -26,6 +26,7 @@
             curve: secp256r1
             passphrase: "{{ pki_ca_passphrase }}"
             cipher: auto
+            format: "{{ 'auto_ignore' if __pki_ca_key | expanduser is file else 'pkcs8' }}" # PKCS #1 hashes the passphrase only once
             mode: "{{ 'u+r' if __pki_in_git and __pki_ca_key | expanduser is file else '0600' }}" # the module's default is 0600
             regenerate: fail
           register: __pki_ca_key_result
