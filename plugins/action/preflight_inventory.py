@@ -8,6 +8,7 @@ import linecache
 import os
 import re
 from dataclasses import asdict, replace
+from pathlib import Path
 from typing import Any
 
 from ansible import constants
@@ -50,6 +51,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.preflight.restori
     store_roles,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight.roles import read_roles
+from ansible_collections.sutazai.platform.plugins.plugin_utils import inventory_state
 from ansible_collections.sutazai.platform.plugins.plugin_utils.application_inputs import native, planned, platform_of
 from ansible_collections.sutazai.platform.plugins.plugin_utils.application_suggestions import suggestions
 from ansible_collections.sutazai.platform.plugins.plugin_utils.compiled_templates import compile_once
@@ -122,6 +124,7 @@ class Collector:
                 for path, cause in sources.ignored_variable_files(folder, constants.YAML_FILENAME_EXTENSIONS).items()
             },
             variable_files=self.variable_files(given),
+            absent_vault=self.absent_vault(given),
         )
         for name in names:
             result.hosts[name] = self.host(name, tuple(belongs[name]))
@@ -313,6 +316,13 @@ class Collector:
         }
         folders.add(str(self.task_vars.get("playbook_dir") or "."))
         return [os.path.join(folder, part) for folder in sorted(folders) for part in ("group_vars", "host_vars")]
+
+    def absent_vault(self, given: list[str]) -> str:
+        for folder in map(Path, self.variable_folders(given)):
+            vault = folder.parent / inventory_state.VAULT
+            if (folder.parent / inventory_state.NAME).is_dir() and not vault.exists():
+                return self.shown(str(vault))
+        return ""
 
     def variable_files(self, given: list[str]) -> dict[str, str]:
         """Files and folders in group_vars and host_vars, with the group or host that each is for."""

@@ -33,8 +33,9 @@ KINDS: dict[str, Callable[[], str]] = {
 
 
 def with_secrets(example: str) -> str:
-    """The example of a vault with another value in each place."""
-    return PLACEHOLDER.sub(lambda found: f"{found['before']}{KINDS.get(found['value'], password)()}", example)
+    """The example vault with generated values, and without its first comment, which says how to fill it in."""
+    text = re.sub(r"\A---\n(#.*\n)+\n", "---\n", example)
+    return PLACEHOLDER.sub(lambda found: f"{found['before']}{KINDS.get(found['value'], password)()}", text)
 
 
 def named(example: str, name: str) -> str:

@@ -36,6 +36,20 @@ def ignored_variables(inventory: Inventory) -> list[Problem]:
     ]
 
 
+def absent_vault(inventory: Inventory) -> list[Problem]:
+    """Secrets may also come from another file, so the vault is needed only if no host has the CA's passphrase."""
+    hosts = [host for host in inventory.hosts.values() if "pki" in host.roles]
+    if not (inventory.absent_vault and hosts) or any("pki_ca_passphrase" in host.raw for host in hosts):
+        return []
+    remedy = (
+        "Get the file from the controller that created the inventory, and do not generate new secrets. "
+        "To share it in Git, encrypt it with ansible-vault there, and delete the .gitignore next to it."
+    )
+    return [
+        Problem(f"The inventory has no secrets: {inventory.absent_vault} is missing.", inventory.absent_vault, remedy)
+    ]
+
+
 def shadowed_variables(inventory: Inventory) -> list[Problem]:
     """Warnings: of `all/`, `all.yml`, `all.yaml` and `all.json`, Ansible reads only the first."""
     endings = ("", ".yml", ".yaml", ".json")

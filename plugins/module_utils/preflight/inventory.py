@@ -48,8 +48,9 @@ RULES = (
 
 
 def blocking(inventory: Inventory) -> list[Problem]:
-    """Unread files, or hosts of another platform. Most other findings would only be their consequences."""
-    return [*files.unread(inventory), *files.ignored_variables(inventory)] or topology.legacy_hosts(inventory)
+    """Unread or missing files, or hosts of another platform. Most other findings would only be their consequences."""
+    unread = [*files.unread(inventory), *files.ignored_variables(inventory)]
+    return unread or files.absent_vault(inventory) or topology.legacy_hosts(inventory)
 
 
 def check(inventory: Inventory) -> tuple[list[Problem], list[Problem]]:

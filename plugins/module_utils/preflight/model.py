@@ -166,6 +166,7 @@ class Inventory:
     ansible_version: str = ""
     unread: dict[str, str] = field(default_factory=dict)  # file that Ansible left out -> why
     ignored: dict[str, str] = field(default_factory=dict)  # the same for files in group_vars and host_vars
+    absent_vault: str = ""  # the vault file, if the inventory has its state but not that file
     variable_files: dict[str, str] = field(
         default_factory=dict
     )  # in a folder group_vars or host_vars -> the name that it is for

@@ -45,6 +45,10 @@ def test_every_secret_is_another_one():
     assert not [value for value in first.values() if "change-me" in str(value)]
 
 
+def test_the_vault_does_not_say_how_to_create_it():
+    assert "vault.yml" not in new_inventory.with_secrets(SECRETS)
+
+
 def test_it_has_the_platforms_name():
     text = new_inventory.named((EXAMPLE / "group_vars/all/main.yml").read_text(), "berlin-1")
     values = yaml.safe_load(text)

@@ -1,11 +1,10 @@
 ---
-# The platform's secrets. Preflight rejects the placeholder values in vault.example.yml.
 # The playbook new_inventory creates vault.yml with generated values (docs/start/install.md). To create vault.yml manually:
-#   1. Copy vault.example.yml to vault.yml.
+#   1. Copy this file to vault.yml, which overrides it. Preflight rejects the placeholder values.
 #   2. Replace each value: uuidgen for the management token, openssl rand -base64 32 for the gossip key, openssl rand -hex 16 for the others.
 #   3. Run ansible-vault encrypt vault.yml.
-#
-# vault.yml overrides vault.example.yml. A value can also be a lookup:
+
+# The platform's secrets. A value can also be a lookup:
 #   redis_admin_password: "{{ lookup('community.hashi_vault.hashi_vault', 'secret/redis:admin') }}"
 
 # To rotate a secret, see docs/operate/secrets.md. During a rotation, the old value stays valid while its variable is set: redis_previous_admin_password,

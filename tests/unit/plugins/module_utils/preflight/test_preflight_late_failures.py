@@ -15,6 +15,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.preflight.plan im
 
 from tests.unit.plugins.module_utils.preflight.test_preflight_hosts import platform
 from tests.unit.plugins.module_utils.preflight.test_preflight_messages import (
+    SECRET_NAMES,
     add,
     also,
     examine,
@@ -82,6 +83,16 @@ def test_a_working_script_and_a_note_pass(tmp_path: Path) -> None:
     (tmp_path / "cloud.sh").write_text("""#!/bin/sh\necho '{"_meta": {"hostvars": {}}}'\n""")
     (tmp_path / "cloud.sh").chmod(0o755)
     assert examine(tmp_path) == ([], [])
+
+
+def test_a_clone_without_its_vault_gets_one_error_that_names_the_file(tmp_path: Path) -> None:
+    (tmp_path / ".state").mkdir()
+    assert found(tmp_path) == ([], [])  # its secrets are in another file
+    (tmp_path / "clone/.state").mkdir(parents=True)
+    files = sound()
+    files.variables = {name: value for name, value in files.variables.items() if name not in SECRET_NAMES}
+    (problem,), _warnings = run(files, tmp_path / "clone")
+    assert problem.what == "The inventory has no secrets: group_vars/all/vault.yml is missing."
 
 
 def test_a_source_that_does_not_exist_is_refused(tmp_path: Path) -> None:
