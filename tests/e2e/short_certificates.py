@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import base64
 import contextlib
 import json
-from collections.abc import Iterator
+import time
+from collections.abc import Iterable, Iterator
 from datetime import UTC, datetime
 from pathlib import Path
 
@@ -15,23 +17,39 @@ from cryptography.hazmat.primitives.serialization import Encoding, load_pem_priv
 from roles.pki.files.renew_certificate import MINIMUM_AGE_SECONDS
 from tests.e2e.conftest import PKI, Node
 
-PERIOD_SECONDS, OVERLAP_SECONDS = 120, 55
+PERIOD_SECONDS, OVERLAP_SECONDS = 180, 150
 TIMER = "sutazai-pki-renew.timer"
 DROP_IN = f"/run/systemd/system/{TIMER}.d"
 EVERY_5_SECONDS = "[Timer]\nOnCalendar=*:*:0/5\nRandomizedDelaySec=0\nAccuracySec=1\n"
-SERVED = r"""
-for listener in $(ss -Hltn | awk '{print $4}' | sed -E 's/^(\*|0\.0\.0\.0|\[::\]):/127.0.0.1:/' | grep -vE ':(22|53)$|%' | sort -u); do
-    case $listener in *:5432 | *:6432) protocol='-starttls postgres' ;; *) protocol= ;; esac
-    timeout 6 openssl s_client -no-CAfile -no-CApath -no-CAstore -connect $listener $protocol </dev/null 2>/dev/null |
-        sed -n '/^-----BEGIN CERT/,/^-----END CERT/p' | openssl x509 -noout -serial 2>/dev/null | sed "s/^serial=/$listener /" &
-done
-wait
-"""
+LISTENERS = r"""ss -Hltn | awk '{print $4}' | sed -E 's/^(\*|0\.0\.0\.0|\[::\]):/127.0.0.1:/' | grep -vE ':(22|53)$|%' | sort -u"""
 
 
-def served(node: Node) -> dict[str, int]:
-    """The serial number of the certificate that each of the host's TLS listeners presents."""
-    return {listener: int(serial, 16) for listener, serial in map(str.split, node.run(SERVED).splitlines())}
+def served(node: Node, listeners: Iterable[str]) -> dict[str, int]:
+    """The serial number of the certificate that each listener presents, if it does so in time."""
+    probes = "".join(
+        f"timeout 20 openssl s_client -no-CAfile -no-CApath -no-CAstore -connect {listener} "
+        f"{'-starttls postgres' * listener.endswith((':5432', ':6432'))} </dev/null 2>/dev/null | "
+        f"awk '/^-----END CERT/ {{ print \"{listener}\", text; exit }} inside {{ text = text $0 }} /^-----BEGIN CERT/ {{ inside = 1 }}' &\n"
+        for listener in listeners
+    )
+    return {
+        listener: x509.load_der_x509_certificate(base64.b64decode(text)).serial_number
+        for listener, text in map(str.split, node.run(f"{probes}wait").splitlines())
+    }
+
+
+def own_listeners(node: Node) -> set[str]:
+    """The listeners that present the host's certificate."""
+    serial = x509.load_pem_x509_certificate(node.run(f"cat {PKI}/host.crt").encode()).serial_number
+    return {listener for listener, found in served(node, node.run(LISTENERS).split()).items() if found == serial}
+
+
+def stale_at(deadline: float, node: Node, listeners: set[str], serial: int) -> set[str]:
+    """The listeners that have not presented the certificate by the deadline."""
+    while listeners and time.time() < deadline:
+        time.sleep(10)
+        listeners = listeners - {listener for listener, found in served(node, listeners).items() if found == serial}
+    return listeners
 
 
 def short_copy(original: x509.Certificate, key_file: Path, passphrase: str, due: int) -> x509.Certificate:

@@ -232,25 +232,26 @@ def test_short_certificates_renew_twice_and_fail_no_request(platform):
     """The hosts' timers install a short certificate, a second one, and the original. Each short one expires meanwhile."""
     nodes, stale = list(platform.nodes.values()), []
     passphrase = yaml.safe_load(LAB.secrets_file.read_text())["pki_ca_passphrase"]
+    listeners = {node.name: short_certificates.own_listeners(node) for node in nodes}
+    for node in nodes:
+        print(f"\n{node.name}: {sorted(listeners[node.name])}")
+        expected = {port for group, port in TLS_PORTS.items() if group in node.groups}
+        assert expected and expected <= {int(listener.rpartition(":")[2]) for listener in listeners[node.name]}
     with clients(timeout_seconds=60, memory=platform.has_memory) as ledger, contextlib.ExitStack() as stack:
         ledger.wait_for_service()
         start = int(time.time()) + 15
-        serials = [
-            stack.enter_context(
-                short_certificates.shortened(node, LAB.state / "pki/ca.key", passphrase, start + 10 * index)
-            )
-            for index, node in enumerate(nodes)
-        ]
+        key = LAB.state / "pki/ca.key"
+        serials = [stack.enter_context(short_certificates.shortened(node, key, passphrase, start)) for node in nodes]
         for step in range(3):
-            # By then, every host's previous short certificate has expired.
-            time.sleep(max(0, start + step * short_certificates.PERIOD_SECONDS + 80 - time.time()))
+            due = start + step * short_certificates.PERIOD_SECONDS
+            expiry = due + short_certificates.OVERLAP_SECONDS  # of the previous short certificate
+            time.sleep(max(0, due - time.time()))
             for node, own in zip(nodes, serials, strict=True):
-                ports = {port: serial for port, serial in short_certificates.served(node).items() if serial in own}
-                print(f"certificate {step + 1} of {node.name}: {sorted(ports)}")
-                expected = {port for group, port in TLS_PORTS.items() if group in node.groups}
-                assert expected and expected <= {int(port.rpartition(":")[2]) for port in ports}
-                stale += [(step, node.name, port) for port, serial in ports.items() if serial != own[step]]
-            ledger.wait_for_service()
+                late = short_certificates.stale_at(expiry, node, listeners[node.name], own[step])
+                stale += [(step, node.name, listener) for listener in late]
+            print(f"certificate {step + 1}: all hosts were probed {time.time() - due:.0f} s after it was due")
+        time.sleep(max(0, expiry + 15 - time.time()))
+        ledger.wait_for_service()
     print(f"\ntwo renewals: {ledger.figures()}")
     assert (stale, ledger.failed, ledger.losses()) == ([], [], {})
     assert [failed for node in nodes if (failed := node.run("systemctl --failed --no-legend --plain").strip())] == []
