@@ -47,7 +47,7 @@ def own_listeners(node: Node) -> set[str]:
 def stale_at(deadline: float, node: Node, listeners: set[str], serial: int) -> set[str]:
     """The listeners that have not presented the certificate by the deadline."""
     while listeners and time.time() < deadline:
-        time.sleep(10)
+        time.sleep(15)
         listeners = listeners - {listener for listener, found in served(node, listeners).items() if found == serial}
     return listeners
 

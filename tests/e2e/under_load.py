@@ -13,6 +13,7 @@ import sys
 import threading
 import time
 import uuid
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 import yaml
@@ -246,9 +247,12 @@ def test_short_certificates_renew_twice_and_fail_no_request(platform):
             due = start + step * short_certificates.PERIOD_SECONDS
             expiry = due + short_certificates.OVERLAP_SECONDS  # of the previous short certificate
             time.sleep(max(0, due - time.time()))
-            for node, own in zip(nodes, serials, strict=True):
-                late = short_certificates.stale_at(expiry, node, listeners[node.name], own[step])
-                stale += [(step, node.name, listener) for listener in late]
+            with ThreadPoolExecutor() as pool:
+                late = {
+                    node.name: pool.submit(short_certificates.stale_at, expiry, node, listeners[node.name], own[step])
+                    for node, own in zip(nodes, serials, strict=True)
+                }
+            stale += [(step, name, listener) for name, found in late.items() for listener in found.result()]
             print(f"certificate {step + 1}: all hosts were probed {time.time() - due:.0f} s after it was due")
         time.sleep(max(0, expiry + 15 - time.time()))
         ledger.wait_for_service()

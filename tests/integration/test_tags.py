@@ -183,7 +183,7 @@ def noting(directory: Path, playbook: str) -> Platform:
     modules = ("preflight_inventory", "preflight_host", "preflight_verdict", "package_upgrade")
     made = Platform(directory, playbook, GROUPS, dict.fromkeys(modules, SILENT), platform_vip="10.0.0.9")
     for role in roles():
-        for entry in ("main", "restart", "verify"):
+        for entry in ("main", "restart", "verify", "register"):
             made.write(f"roles/{role}/tasks/{entry}.yml", [made.note(f"{role} {entry} {{{{ inventory_hostname }}}}")])
     for role, registered in REGISTERED.items():
         keep = {"name": "Keep what is registered", "ansible.builtin.set_fact": registered}
@@ -211,7 +211,12 @@ def test_the_tag_of_a_cluster_reaches_all_of_its_role(tmp_path):
     [
         ("database", "pgbouncer", ["pgbouncer main", "pgbouncer restart", "pgbouncer verify"]),
         # The address has to leave before HAProxy stops; keepalived stops alone.
-        ("gateway", "haproxy", ["haproxy main", "keepalived restart", "haproxy restart", "haproxy verify"]),
+        (
+            "gateway",
+            "haproxy",
+            ["haproxy main", "keepalived restart", "haproxy restart", "haproxy verify", "haproxy register"],
+        ),
+        ("gateway", "haproxy_register", ["haproxy register"]),
         ("gateway", "keepalived", ["keepalived main", "keepalived restart", "keepalived verify"]),
         ("memory", "chroma", ["chroma main", "chroma restart", "chroma verify"]),
         ("memory", "memory", ["chroma main", "chroma restart", "chroma verify", "qdrant main", "qdrant verify"]),
@@ -249,7 +254,7 @@ def test_without_a_virtual_address_haproxy_runs_alone(tmp_path):
     platform = noting(tmp_path, "gateway")
     done = platform.run(platform_vip="")
     assert done.returncode == 0, done.stdout[-3000:] + done.stderr
-    assert platform.noted() == ["haproxy main lb-1", "haproxy restart lb-1", "haproxy verify lb-1"]
+    assert platform.noted() == [f"haproxy {entry} lb-1" for entry in ("main", "restart", "verify", "register")]
 
 
 FACTS = """
