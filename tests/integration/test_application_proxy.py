@@ -14,6 +14,7 @@ import threading
 import urllib.error
 import urllib.request
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
@@ -263,6 +264,35 @@ def test_a_reload_keeps_a_blocked_connection_and_sends_new_ones_to_the_master(pr
         eventually(lambda: proxy.status()["configuration"] == digest)
         proxy.redis().rpush("jobs", "one")
         assert blocked.recv(100) == b"*2\r\n$4\r\njobs\r\n$3\r\none\r\n"
+
+
+def test_reloads_under_load_fail_no_write_of_new_or_still_unused_connections(proxy):
+    def write(client: socket.socket) -> bytes:
+        with client:
+            client.sendall(b"SET reloaded yes\r\n")
+            return client.recv(100)
+
+    def connect() -> socket.socket:
+        return socket.create_connection((SHOP, proxy.ports["redis"]), 40)
+
+    def reload_often() -> list[socket.socket]:
+        unused = []
+        for maximum in range(102, 106):
+            eventually(lambda: "redis-shop" not in proxy.status()["unavailable"])
+            unused.append(connect())
+            digest = proxy.configure(application_proxy_connections_maximum=maximum)
+            proxy.processes[-1].send_signal(signal.SIGUSR2)
+            eventually(lambda digest=digest: proxy.status()["configuration"] == digest)
+        return unused
+
+    def write_often() -> set[bytes]:
+        return {write(connect()) for _not_done in iter(reloads.done, True)}
+
+    with ThreadPoolExecutor(6) as pool:
+        reloads = pool.submit(reload_often)
+        writers = [pool.submit(write_often) for _number in range(5)]
+    assert {reply for writer in writers for reply in writer.result()} == {b"+OK\r\n"}
+    assert {write(client) for client in reloads.result()} == {b"+OK\r\n"}
 
 
 def test_idle_subscribed_and_blocked_redis_clients_follow_a_failover(proxy):

@@ -7,20 +7,26 @@ local function decode(text)
     return (text:gsub("%%(%x%x)", function(digits) return string.char(tonumber(digits, 16)) end))
 end
 
--- After a start or reload, HAProxy treats a server as up until its first check ends. Such a server may be a Redis replica.
+-- After a start or reload, HAProxy treats a server as up until shortly after its first check has failed. Such a server may be a Redis replica.
 local checked = {}
 
 local function is_available(txn, backend)
-    if not checked[backend] then
-        local checking = core.backends["check-" .. backend] or core.backends[backend]
-        for _, server in pairs(checking.servers) do
-            if (server:get_stats().check_status or ""):find("INI") then
+    if checked[backend] and tonumber(txn.f:nbsrv(backend)) > 0 then
+        return true
+    end
+    -- After a reload, nbsrv is always 0 in the old process, but its servers keep their last state.
+    local has_server = false
+    for _, server in pairs((core.backends["check-" .. backend] or core.backends[backend]).servers) do
+        local stats = server:get_stats()
+        if stats.status:find("^UP") then
+            if not (checked[backend] or stats.check_status:find("OK")) then
                 return false
             end
+            has_server = true
         end
-        checked[backend] = true
     end
-    return tonumber(txn.f:nbsrv(backend)) > 0
+    checked[backend] = true
+    return has_server
 end
 
 core.register_action("wait_for_server", {"tcp-req"}, function(txn, backend)
