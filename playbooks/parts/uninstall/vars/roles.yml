@@ -12,6 +12,7 @@ __uninstall_roles:
       - /etc/apt/sutazai-bundle.d
       - /etc/chrony/*/*sutazai*
       - /etc/needrestart/conf.d/*sutazai*
+      - /etc/postgresql-common/createcluster.d/*sutazai*
       - /etc/security/limits.d/*sutazai*
       - /etc/sutazai-*.nft
       - /etc/sysctl.d/*sutazai*
@@ -23,6 +24,7 @@ __uninstall_roles:
       - /usr/local/lib/sutazai*
       - /usr/local/sbin/sutazai-*
       - /usr/local/share/ca-certificates/sutazai.crt
+      - /var/lib/systemd/timers/stamp-sutazai-*
     data: [/etc/sutazai, /var/lib/sutazai-*]
   pki:
     programs: ["{{ pki_directory | default(platform_tls_directory) | default('/etc/sutazai/pki') }}/reload.d"]
@@ -97,7 +99,7 @@ __uninstall_roles:
     programs: [/usr/local/bin/qdrant]
     data: ["{{ qdrant_data_directory | default('/var/lib/qdrant') }}"]
   neo4j:
-    units: [neo4j, neo4j-backup, neo4j-standby*]
+    units: [neo4j, neo4j-backup, neo4j-end-maintenance, neo4j-standby*]
     programs: [/usr/local/sbin/neo4j-admin, /usr/local/sbin/neo4j-standby]
     data: ["{{ neo4j_data_directory | default('/var/lib/neo4j') }}", /var/backups/neo4j]
   celery: {units: ["celery-worker@*"], data: [/var/lib/celery]}

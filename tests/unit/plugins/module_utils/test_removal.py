@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+from fnmatch import fnmatch
 from pathlib import Path
 
 import yaml
@@ -13,6 +15,15 @@ TABLE = Path(__file__).resolve().parents[4] / "playbooks/parts/uninstall/vars/ro
 
 def test_the_table_has_every_role():
     assert set(yaml.safe_load(TABLE.read_text())["__uninstall_roles"]) == set(components.table().roles())
+
+
+def test_the_table_has_every_unit_that_a_role_names():
+    entries = yaml.safe_load(TABLE.read_text())["__uninstall_roles"].values()
+    patterns = [unit for entry in entries for unit in entry.get("units", [])]
+    named = re.compile(r"(?:/etc/systemd/system/|_unit: )([\w@-]+)(?:\.service|\.timer)?(?=[\s,\"]|\Z)")
+    units = {unit for path in TABLE.parents[4].glob("roles/*/*/*.yml") for unit in named.findall(path.read_text())}
+    assert {"consul", "neo4j-end-maintenance"} <= units
+    assert {unit for unit in units if not any(fnmatch(unit, pattern) for pattern in patterns)} == set()
 
 
 def test_the_resolver_gets_its_servers_back():
