@@ -133,7 +133,8 @@ def test_a_killed_query_does_not_stop_the_member(node, platform):
             node.run(f"kill -KILL {int(eventually(lambda: sql(node, backend)))}")
             error = query.result()
     assert "server closed the connection unexpectedly" in error
-    assert eventually(lambda: (node.run(unit), sql(node, started))) == before
+    eventually(lambda: "accepting connections" in node.run("pg_isready", check=False), 120)
+    assert (node.run(unit), sql(node, started)) == before
     replicas = str(len(platform.groups["postgresql"]) - 1)
 
     def streaming():
