@@ -20,7 +20,7 @@ description:
     A new member catches up before an old member is removed. If the plan would lose messages or a queue's majority, the
     module fails before changing anything. The next run completes an interrupted run.
   - Rebalances the queue leaders after any change.
-  - Run the module on one node. It changes members with C(rabbitmq-queues), which all RabbitMQ versions have.
+  - Run the module on one node. If the management API rejects a change, as in RabbitMQ 3.10, the module uses C(rabbitmq-queues).
 options:
   url: {required: true}
   username: {required: true}
@@ -95,7 +95,6 @@ nodes_running:
   elements: str
 """
 
-import itertools
 import time
 from typing import Any
 
@@ -108,60 +107,55 @@ from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.api impo
     ApiUnreachable,
     CommandFailed,
     CommandLine,
+    path,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.online import all_queues, correct_members
 
-REREAD_SECONDS = 10
+REQUESTS = {model.ADD: ("POST", "add"), model.REMOVE: ("DELETE", "delete")}
 
 
 class Members:
-    """The members of queues, changed on the command line."""
+    """Changes queues' members through the API, or through the command line, which takes seconds for each call.
 
-    def __init__(self, module: AnsibleModule) -> None:
+    RabbitMQ 3.10 lacks these requests, and RabbitMQ 4 rejects a change during one of its own. Each step is safe to repeat.
+    """
+
+    def __init__(self, module: AnsibleModule, api: Api) -> None:
+        self.api = api
         self.cli = CommandLine(module, tool="rabbitmq-queues")
         self.timeout = module.params["catch_up_timeout_seconds"]
         self.done: list[str] = []
 
-    def status(self, vhost: str, queue: str) -> list[dict[str, Any]]:
-        return self.cli.read("quorum_status", "--vhost", vhost, queue)
+    def status(self, step: model.Step) -> list[dict[str, Any]]:
+        try:
+            return self.api.get(path("queues", "quorum", step.vhost, step.queue, "status"))
+        except (ApiRefused, ApiUnreachable):
+            return self.cli.read("quorum_status", "--vhost", step.vhost, step.queue)
 
-    def apply(self, api: Api, planned: list[model.Step]) -> None:
-        """RabbitMQ 4 adds missing members too, and much faster than the command line. Such queues are skipped."""
-        queues: list[dict[str, Any]] = []
-        read_at = time.monotonic()
-        for (vhost, queue), group in itertools.groupby(planned, key=lambda step: (step.vhost, step.queue)):
-            if time.monotonic() - read_at > REREAD_SECONDS:
-                queues, read_at = all_queues(api), time.monotonic()
-            steps = list(group)
-            if not model.already_added(steps, queues):
-                self.change(vhost, queue, steps)
+    def apply(self, step: model.Step) -> None:
+        """Waits until a new member has caught up, so that the next step can remove another one."""
+        method, verb = REQUESTS[step.action]
+        resource = path("queues", "quorum", step.vhost, step.queue, "replicas", verb)
+        try:
+            self.api.request(method, resource, {"node": step.node})
+        except (ApiRefused, ApiUnreachable):
+            self.cli.run(step.action, "--vhost", step.vhost, step.queue, step.node, timeout=self.timeout)
+        self.done.append(step.says())
+        if step.action == model.ADD:
+            self.wait_for(step)
 
-    def change(self, vhost: str, queue: str, steps: list[model.Step]) -> None:
-        """The steps of one queue. Before a member goes, those that came have caught up."""
-        added: list[str] = []
-        for step in steps:
-            if step.action == model.REMOVE and added:
-                self.wait_for(vhost, queue, added)
-                added = []
-            self.cli.run(step.action, "--vhost", vhost, queue, step.node, timeout=self.timeout)
-            self.done.append(step.says())
-            if step.action == model.ADD:
-                added.append(step.node)
-        if added:
-            self.wait_for(vhost, queue, added)
-
-    def wait_for(self, vhost: str, queue: str, nodes: list[str]) -> None:
+    def wait_for(self, step: model.Step) -> None:
         deadline = time.monotonic() + self.timeout
-        status = self.status(vhost, queue)
+        status = self.status(step)
         goal = model.committed(status)
-        while late := model.behind(status, nodes, goal):
+        while model.behind(status, [step.node], goal):
             if time.monotonic() >= deadline:
                 raise CommandFailed(
-                    f"the new member of {vhost}:{queue} on {', '.join(late)} did not catch up within "
+                    f"the new member of {step.vhost}:{step.queue} on {step.node} did not catch up within "
                     f"{self.timeout} s and is still syncing. Run again later, or raise catch_up_timeout_seconds"
                 )
-            time.sleep(1)
-            status = self.status(vhost, queue)
+            time.sleep(0.2)
+            status = self.status(step)
 
 
 def read(api: Api, leaving: list[str]) -> list[dict[str, Any]]:
@@ -191,7 +185,7 @@ def main() -> None:
     )
     wanted = module.params
     api = Api.of_module(wanted)
-    members = Members(module)
+    members = Members(module, api)
     result: dict[str, Any] = {"changes": members.done, "refused": []}
     try:
         known = {node["name"]: bool(node.get("running")) for node in api.get("/api/nodes")}
@@ -213,7 +207,8 @@ def main() -> None:
             result["refused"] = plan.refused
             module.fail_json(msg="\n".join(plan.refused), **result)
         if not module.check_mode:
-            members.apply(api, plan.steps)
+            for step in plan.steps:
+                members.apply(step)
             if plan.steps:
                 api.request("POST", "/api/rebalance/queues")
     except (ApiRefused, ApiUnreachable, CommandFailed) as error:

@@ -226,17 +226,6 @@ def behind(status: list[dict[str, Any]], nodes: list[str], goal: int) -> list[st
     ]
 
 
-def already_added(steps: list[Step], queues: list[dict[str, Any]]) -> bool:
-    """Whether one queue's steps only add members, all of which are online by now."""
-    online = {
-        node
-        for queue in queues
-        if (queue["vhost"], queue["name"]) == (steps[0].vhost, steps[0].queue)
-        for node in queue.get("online") or []
-    }
-    return all(step.action == ADD and step.node in online for step in steps)
-
-
 def committed(status: list[dict[str, Any]]) -> int:
     """How far the queue's log is agreed on."""
     return max((_number(row, "Commit Index") for row in status), default=0)

@@ -233,12 +233,3 @@ def test_a_new_member_without_a_vote_has_not_caught_up():
 def test_a_member_that_does_not_answer_has_not_caught_up():
     row = {"Node Name": D, "Raft State": "noproc", "Last Log Index": "", "Membership": ""}
     assert model.behind([row], [D], 20) == [D]
-
-
-def test_a_queue_is_skipped_only_if_the_broker_has_added_all_its_members():
-    add_b, add_c = (model.Step(model.ADD, "/", "tasks", node) for node in "bc")
-    queues = [{"vhost": "/", "name": "tasks", "online": ["a", "b"]}, {"vhost": "x", "name": "tasks", "online": ["c"]}]
-    assert model.already_added([add_b], queues)
-    assert not model.already_added([add_b, add_c], queues)
-    assert not model.already_added([add_b, model.Step(model.REMOVE, "/", "tasks", "a")], queues)
-    assert not model.already_added([add_b], [])
