@@ -166,7 +166,7 @@ def hosts_up(console: Console, settings: Settings, command: str) -> list[Host]:
             forget_facts(settings)
             console.note(f"removed {count(len(removed), 'host')}; kept caches, keys and secrets")
     with console.step("image", "Prepare the host image"):
-        releases = sorted({host.release or settings.release for host in hosts} | {settings.release})
+        releases = sorted({host.release or settings.release for host in hosts} | {settings.release, builds.RELEASE})
         images = {release: image.ensure(console, settings, release) for release in releases}
     with console.step("mirror", "Start the network and the package mirror"):
         network.ensure(console, settings)
@@ -175,7 +175,7 @@ def hosts_up(console: Console, settings: Settings, command: str) -> list[Host]:
         most = furnished.ensure(console, settings, images[settings.release])
     with ThreadPoolExecutor(1) as pool, ended_together():
         began = time.monotonic()
-        getting = pool.submit(builds.ensure, console, settings, images[settings.release], artifacts)
+        getting = pool.submit(builds.ensure, console, settings, images[builds.RELEASE], artifacts)
         with console.step("hosts", f"Start {count(len(hosts), 'host')}"):
             ssh_keys.controller_key(settings)
             image_of = {

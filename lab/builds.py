@@ -28,6 +28,8 @@ from lab.settings import Settings
 
 RECIPES = Path(__file__).parent / "artifacts"
 MODELS = RECIPES / "models.yml"
+# Debian 12's Go cannot read the newer go.mod files.
+RELEASE = "trixie"
 CONNECT_SECONDS = 8
 AT_ONCE = 3
 LISTS = ("groups", "omit")

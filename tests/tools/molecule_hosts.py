@@ -73,7 +73,7 @@ def provide_artifacts(console: Console, settings: Settings, hosts: list[Host]) -
     groups = {group for host in hosts for group in host.groups}
     chosen = builds.choose([*builds.load(), *builds.model_files()], settings.consul_versions, groups)
     needed = [each for each in chosen if each.name != "consul" or "consul_servers" in groups]
-    ready = builds.ensure(console, settings, image.ensure(console, settings, settings.release), needed)
+    ready = builds.ensure(console, settings, image.ensure(console, settings, builds.RELEASE), needed)
     values = {
         "molecule_addresses": {host.name: settings.address(host.index) for host in hosts},
         "molecule_directory": str(settings.directory),

@@ -109,7 +109,7 @@ def build() -> None:
     console = Console(settings.directory, "integration", 1)
     with exclusive(settings), console.step("artifacts", "Download or build the third-party programs"):
         engine.ensure(console, settings.directory)
-        node = image.ensure(console, settings, settings.release)
+        node = image.ensure(console, settings, builds.RELEASE)
         network.ensure(console, settings)
         mirror.ensure(console, settings, node)
         builds.ensure(console, settings, node, wanted)
