@@ -81,8 +81,8 @@ class Tree:
         restarted_for_ca = {name for name, role in self.table.roles().items() if role.loads_ca == "restart"}
         selected = {"alone": self.alone, "loads_ca": restarted_for_ca}
         for entry, key in re.findall(r"roles_with\('(\w+)'[^)]*\)+\s*(?:\| selectattr\('(\w+)')?", text):
-            # restore.yml imports discovery.yml, but does not restart every role that has a backup.
-            if entry in entries or entry not in ("backup", "restore"):
+            # restore.yml and upgrade_debian.yml import a layer of site, but do not restart every role that they list.
+            if entry in entries or entry not in ("backup", "restore", "main"):
                 found |= self.having(entry) & selected.get(key, self.tasks.keys())
         if any(one.chosen_by and one.chosen_by in text for one in self.table.components):
             found |= {role.name for one in self.table.components if one.chosen_by for role in one.roles}
