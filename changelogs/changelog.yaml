@@ -79,6 +79,7 @@ releases:
         - A node that ``scale`` removes no longer keeps the applications' store passwords and mounted files.
       bugfixes:
         - application_proxy - during a reload, a new Redis connection no longer reaches a replica, and a still unused connection is no longer closed.
+        - rabbitmq - on RabbitMQ 4, scaling changes the queues' members through the management API, which is much faster than the command line.
         - rabbitmq - the command-line tools no longer busy-wait, which made them several times slower on a busy host.
         - On Debian 12, ``rolling_reboot`` starts the drained services of a host that needs no reboot.
         - With ``any_errors_fatal``, a host that is down no longer ends ``silence``, ``test_alert`` or the first step of its own removal.

@@ -16,6 +16,7 @@
 - {tests: test_application_company, reason: SUTAZAI_COMPANY_CHECKOUT is not set}
 
 # Cases that don't apply.
+- {step: "^topology: ", tests: test_rabbitmq_modules, reason: has no API for members}
 - {tests: test_postgresql_partition, reason: "it takes a superuser|needs a server of our own|needs a directory on the server|isn't ours"}
 
 # The three-host lab has no hosts for these components, and no Redis Cluster. Guard, backups and consul_service have tests for their Molecule scenarios.

@@ -7,6 +7,7 @@ tests make is in a virtual host of their own, and removed again.
 from __future__ import annotations
 
 import os
+from urllib.parse import quote
 
 import pytest
 from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.api import Api
@@ -226,6 +227,25 @@ def test_members_are_where_they_are_to_be(topology):
     nodes = [node["name"] for node in api("GET", "nodes")]
     answer = run("rabbitmq_queue_members", check=True, nodes=nodes, group_size=min(3, len(nodes)))
     assert (answer["changed"], answer["refused"]) == (False, [])
+
+
+def test_queues_with_one_member_grow_and_keep_their_messages(topology):
+    """This machine's command line cannot reach the cluster, so every change must use the API."""
+    if api("GET", "overview")["rabbitmq_version"].startswith("3."):
+        pytest.skip("RabbitMQ 3.10 has no API for members; test_rabbitmq_scaling.py tests its command line")
+    nodes, names = sorted(node["name"] for node in api("GET", "nodes")), [f"grows {number}" for number in range(5)]
+    arguments = {"x-queue-type": "quorum", "x-quorum-initial-group-size": 1}
+    for name in names:
+        api("PUT", f"queues/{VHOST}/{quote(name)}", {"durable": True, "arguments": arguments})
+        message = {"properties": {}, "routing_key": name, "payload": name, "payload_encoding": "string"}
+        assert api("POST", f"exchanges/{VHOST}/amq.default/publish", message)["routed"]
+    result = run("rabbitmq_queue_members", nodes=nodes)
+    assert not result.get("failed"), result
+    for name in names:
+        status = api("GET", f"queues/quorum/{VHOST}/{quote(name)}/status")
+        assert [member["Membership"] for member in status] == ["voter"] * 3
+        request = {"count": 2, "ackmode": "ack_requeue_false", "encoding": "auto"}
+        assert [each["payload"] for each in api("POST", f"queues/{VHOST}/{quote(name)}/get", request)] == [name]
 
 
 def test_the_majority_does_not_leave():
