@@ -141,12 +141,13 @@ def download(module: AnsibleModule) -> Result:
     run(module, *APT_GET, "update", "--error-on=any")
     listed = run(module, "dpkg-query", "--show", "--showformat=${Package} ${db:Status-Status}\n").splitlines()
     installed = [name for name, status in map(str.split, listed) if status == "installed"]
-    additions = upgrade.additions(installed, Path("/etc/crypttab").exists())
-    simulation = run(module, *APT_GET, "dist-upgrade", "--simulate", *additions)
+    changes = upgrade.additions(installed, Path("/etc/crypttab").exists())
+    changes += upgrade.removals(run(module, "apt-mark", "showauto").split())
+    simulation = run(module, *APT_GET, "dist-upgrade", "--simulate", *changes)
     if problems := upgrade.problems(simulation, module.params["packages"]):
         module.fail_json(msg="\n".join(problems))
-    run(module, *APT_GET, "dist-upgrade", "--download-only", *additions)
-    durable.write(PENDING, json.dumps(additions))
+    run(module, *APT_GET, "dist-upgrade", "--download-only", *changes)
+    durable.write(PENDING, json.dumps(changes))
     return {"changed": True}
 
 

@@ -143,6 +143,7 @@ def test_the_upgrade_loses_no_acknowledged_write(platform):
             unit for unit in units[node.name] - set(node.run(RUNNING).split()) if not unit.startswith("systemd-")
         }
         assert (stopped, node.run("systemctl --failed --no-legend --plain").strip()) == (set(), "")
+        assert node.run("find /usr/sbin -name sendmail") == "", "the upgrade installed a mail server"
 
 
 def test_the_upgraded_platform_is_healthy_and_its_backup_restores(platform):

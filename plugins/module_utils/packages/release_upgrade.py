@@ -38,6 +38,11 @@ def additions(installed: Collection[str], encrypted: bool) -> list[str]:
     return [*old, *(name.replace("-15", "-17", 1) for name in old), *encryption]
 
 
+def removals(automatic: Collection[str]) -> list[str]:
+    """Arguments for apt-get. Debian 12's gnupg depends on gpg-wks-server, whose version in Debian 13 would install a mail server."""
+    return ["gpg-wks-server-"] if "gpg-wks-server" in automatic else []
+
+
 def problems(simulation: str, protected: Collection[str]) -> list[str]:
     """`simulation` is the output of `apt-get --simulate dist-upgrade`."""
     found = []

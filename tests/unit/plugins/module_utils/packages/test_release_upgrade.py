@@ -31,6 +31,11 @@ def test_encrypted_disks_still_open_at_boot():
     )
 
 
+def test_the_key_server_is_removed_only_if_it_came_as_a_dependency():
+    assert release_upgrade.removals(["gnupg", "gpg-wks-server"]) == ["gpg-wks-server-"]
+    assert release_upgrade.removals(["gnupg"]) == []
+
+
 def test_an_upgrade_that_stays_on_debian_12_or_removes_a_service_is_rejected():
     assert release_upgrade.problems(BASE + "Remv libssl3 [3.0.17]\n", ["patroni"]) == []
     (removal,) = release_upgrade.problems(BASE + "Remv patroni [3.0.2-1]\nRemv sudo [1.9]\n", ["patroni"])
