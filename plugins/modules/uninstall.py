@@ -69,7 +69,9 @@ deletes_data:
 import os
 import re
 import socket
-from collections.abc import Sequence
+import tempfile
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, contextmanager
 from fnmatch import fnmatch
 from pathlib import Path
 
@@ -121,8 +123,9 @@ def name_resolution(module: AnsibleModule) -> dict[Path, str]:
 
 
 def delete(module: AnsibleModule, paths: Sequence[str]) -> None:
+    points = mounted()
     for path in filter(os.path.lexists, paths):
-        if os.path.ismount(path):
+        if path in points:
             run(module, "find", path, "-xdev", "-mindepth", "1", "-delete")
         else:
             run(module, "rm", "--recursive", "--force", "--one-file-system", "--", path)
@@ -146,6 +149,22 @@ def delete_data(module: AnsibleModule, paths: Sequence[str]) -> None:
     delete(module, [*sorted(targets, reverse=True), *paths])
 
 
+@contextmanager
+def unmounted(module: AnsibleModule, point: str) -> Iterator[None]:
+    """A package's purge script may delete its data directory, which fails for a mount point."""
+    aside = tempfile.mkdtemp(prefix="sutazai-uninstall-", dir="/run")
+    run(module, "mount", "--bind", "--make-private", point, aside)
+    run(module, "umount", "--lazy", point)
+    try:
+        yield
+    finally:
+        if os.stat(aside).st_nlink:  # 0 if the script has deleted a directory that was mounted on itself
+            os.makedirs(point, exist_ok=True)
+            run(module, "mount", "--bind", aside, point)
+        run(module, "umount", aside)
+        os.rmdir(aside)
+
+
 def main() -> None:
     patterns = {"type": "list", "elements": "str", "default": []}
     module = AnsibleModule(
@@ -165,7 +184,9 @@ def main() -> None:
             run(module, "systemctl", "stop", *units)
         module.exit_json(changed=bool(units), units=units)
 
-    data = [path for path in removal.matching(wanted["data"]) if not removal.is_empty_mount(path)]
+    existing = removal.matching(wanted["data"])
+    disks = sorted(path for path in mounted().keys() & set(existing) if os.path.isdir(path))
+    data = [path for path in existing if path not in disks or set(os.listdir(path)) - {"lost+found"}]
     if purge and (wrong := [path for path in data if os.path.realpath(path) in removal.SYSTEM_DIRECTORIES]):
         module.fail_json(
             msg=f"{wrong[0]} is a system directory. Delete the data by hand, without uninstall_delete_data."
@@ -188,7 +209,10 @@ def main() -> None:
             delete_data(module, data)
         if packages:
             dpkg_work.finish_interrupted_work(module, 300)
-            run(module, *apt)
+            with ExitStack() as stack:
+                for point in reversed(disks) if purge else []:
+                    stack.enter_context(unmounted(module, point))
+                run(module, *apt)
         delete(module, files)
         run(module, "systemctl", "daemon-reload")
         if failed := loaded_units(module, wanted["units"], "failed"):

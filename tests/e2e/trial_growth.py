@@ -129,7 +129,10 @@ def test_an_uninstallation_keeps_the_data_for_the_next_installation():
 
 
 def test_an_uninstallation_deletes_the_data_on_request():
+    """RabbitMQ's purge script deletes its directories, which may be mount points."""
+    on_every_host("mount -t tmpfs disk /var/log/rabbitmq")
     uninstall("-euninstall_delete_data=true")
+    assert on_every_host("mountpoint /var/log/rabbitmq") == {"/var/log/rabbitmq is a mountpoint"}
     assert on_every_host(LEFT_RUNNING) == set()
     names = "-name '*sutazai*' -o -name PG_VERSION -o -name '*.aof' -o -name '*.rdb' -o -name mnesia -o -name raft"
     assert on_every_host(f"find /etc /opt /usr/local /var/lib /var/backups -xdev {names}") == set()

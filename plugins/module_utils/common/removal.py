@@ -33,10 +33,6 @@ def unit_files(names: Iterable[str]) -> list[str]:
     return [path for path in found if os.path.realpath(path) != os.devnull]
 
 
-def is_empty_mount(path: str) -> bool:
-    return os.path.ismount(path) and set(os.listdir(path)) <= {"lost+found"}
-
-
 def mounts(mountinfo: str) -> dict[str, str]:
     """The file system type of each mount point."""
     return {

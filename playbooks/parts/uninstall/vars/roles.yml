@@ -49,6 +49,7 @@ __uninstall_roles:
       - /etc/pgbackrest
       - /etc/prometheus-postgres-*.yml
       - /var/lib/postgresql
+      - /var/log/pgbackrest
       - /var/spool/pgbackrest
       - "{{ patroni_data_directory | default(platform_postgresql_data_directory) | default('/var/lib/postgresql', true) }}"
   pgbouncer: &pgbouncer
@@ -58,11 +59,11 @@ __uninstall_roles:
   pgbackrest:
     units: [pgbackrest, pgbackrest-backup*, pgbackrest-gap]
     packages: [pgbackrest]
-    data: [/etc/pgbackrest, "{{ pgbackrest_repository_directory | default('/var/lib/pgbackrest') }}"]
+    data: [/etc/pgbackrest, /var/log/pgbackrest, "{{ pgbackrest_repository_directory | default('/var/lib/pgbackrest') }}"]
   kong: {units: [kong], packages: [kong], data: [/etc/kong, /usr/local/kong, /var/cache/kong-check]}
   envoy_gateway: {units: [envoy-gateway], programs: [/usr/local/bin/envoy-gateway], data: [/etc/envoy-gateway]}
   fabio: {units: [fabio], packages: [haproxy], programs: [/usr/local/bin/fabio], data: [/etc/fabio]}
-  haproxy: {units: [haproxy], packages: [haproxy], data: [/etc/haproxy]}
+  haproxy: {units: [haproxy], packages: [haproxy], data: [/etc/haproxy, /var/lib/haproxy]}
   keepalived: {units: [keepalived], packages: [keepalived], data: [/etc/keepalived]}
   envoy: {units: ["envoy@*"], programs: [/usr/local/bin/envoy], data: [/etc/envoy]}
   registry:
