@@ -43,6 +43,10 @@ options:
       File in which the pgbackrest role's C(close-gap) script records a gap in the WAL archive after the newest backup. A gap is reported as a
       problem.
     type: path
+  repository_directory:
+    description: Directory of this host's repository. If the pgbackrest role has stopped it to keep the disk's reserve free, a problem is reported.
+    type: path
+    version_added: "0.3.0"
 attributes:
   check_mode: {support: full, description: Only reads.}
   diff_mode: {support: none, description: Changes nothing.}
@@ -157,6 +161,7 @@ def main() -> None:
             "max_age_hours": {"type": "float", "default": 0},
             "check": {"type": "bool", "default": False},
             "gap_file": {"type": "path"},
+            "repository_directory": {"type": "path"},
         },
         supports_check_mode=True,
     )
@@ -196,6 +201,8 @@ def main() -> None:
         if one["error"]
     ]
     problems += pgbackrest.gap_problem(host.text(module.params["gap_file"] or "").strip())
+    if (directory := module.params["repository_directory"]) and os.path.exists(f"{directory}/.paused-for-space"):
+        problems.append(f"The repository accepts no WAL and no backups. Free space on the disk of {directory}.")
     if module.params["check"] and found["stanza_exists"] and not module.check_mode:
         code, output, error = module.run_command(
             [*command, "--log-level-console=error", "--log-level-stderr=off", "check"]

@@ -22,6 +22,7 @@ import yaml
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight import disk as planning
 
 from tests.integration import ageing_releases
+from tests.integration.modules import run_module
 from tests.integration.pgbackrest_hosts import MEMBER, PYTHON, STANZA, Hosts
 from tests.integration.postgresql_server import Server, connect, installed
 from tests.integration.waiting import eventually
@@ -264,6 +265,13 @@ def test_wal_alone_cannot_outgrow_the_budget(platform: Platform, elsewhere: Path
 
 
 def test_without_budgets_backups_stop_at_the_reserve_and_delete_nothing(platform: Platform, elsewhere: Path) -> None:
+    def reported() -> str:
+        files = {
+            "config": str(platform.host.repository_configuration),
+            "repository_directory": str(platform.repository),
+        }
+        return " ".join(run_module("pgbackrest_info", {"stanza": STANZA, **files})["problems"])
+
     reserve = DISK_BYTES // 5
     platform.write(20)
     platform.cache.set("results", os.urandom(8 * MIB))
@@ -282,6 +290,7 @@ def test_without_budgets_backups_stop_at_the_reserve_and_delete_nothing(platform
     platform.leave_free(reserve // 2)
     for _round in range(2):
         assert "accepts no WAL" in platform.check_repository().stderr
+    assert "accepts no WAL" in reported()
     segments, failed = platform.host.segments(), platform.hosts.sql("SELECT failed_count FROM pg_stat_archiver")
     platform.write(1)
     platform.hosts.sql("SELECT pg_switch_wal()")
@@ -299,6 +308,7 @@ def test_without_budgets_backups_stop_at_the_reserve_and_delete_nothing(platform
 
     (platform.disk / "other").unlink()
     succeeds(platform.check_repository())
+    assert reported() == ""
     platform.write(1)
     assert platform.restored(labels[1], "SELECT count(*) FROM written", elsewhere) == 3
     succeeds(platform.back_up("full"))

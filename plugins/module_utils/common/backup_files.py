@@ -238,7 +238,7 @@ def main(component: str, make: Callable[[str], dict], suffix: str = "backup", co
         expire(directory, component, suffix, keep, space.budget)
     except NoSpace as problem:
         raise SystemExit(
-            f"No backup of {component} was taken, because it does not fit: {space.shortage()} "
+            f"No backup of {component} was taken, because it does not fit above the reserve: {space.shortage()} "
             "Free disk space, keep fewer backups, or lower backups_reserve_bytes."
         ) from problem
     except (Problem, OSError) as problem:

@@ -171,6 +171,7 @@ argument_specs:
     options:
       pgbackrest_stanza: *pgbackrest_stanza
       pgbackrest_max_age_hours: *pgbackrest_max_age_hours
+      pgbackrest_repository_directory: *pgbackrest_repository_directory
   backup:
     short_description: Take a backup now
     description:
