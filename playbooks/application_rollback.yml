@@ -36,6 +36,7 @@
         name: "{{ application }}"
         state: previous
         down: "{{ groups['platform_down'] | default([]) | map('extract', hostvars, 'platform_address') }}"
+        abandon: "{{ [abandon_data | default([])] | flatten | map('split', ',') | flatten | select | list }}"
         wait_seconds: "{{ applications_deploy_seconds | default(omit) }}"
         parallel_services: "{{ applications_parallel_services | default(omit) }}"
       when: inventory_hostname == __rollback_manager

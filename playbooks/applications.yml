@@ -12,6 +12,9 @@
         msg: Nothing was changed, because this playbook deploys all applications. For one application, run sutazai.platform.application_release.
       run_once: true
 
+- name: Check that the applications keep their data
+  ansible.builtin.import_playbook: parts/applications/check_data.yml
+  vars: {__skip_down_hosts: true}
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
   vars: {__skip_down_hosts: true}

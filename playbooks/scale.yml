@@ -1,6 +1,8 @@
 ---
 # Scales the platform to match the inventory. New hosts in a component's group join it, and hosts in <group>_removed leave it.
 # Each scale_*.yml playbook can also run alone. Consul comes last, so that removed hosts can deregister their services first.
+- name: Check that the applications keep their data
+  ansible.builtin.import_playbook: parts/applications/check_data.yml
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
 - name: Check the hosts' Debian releases

@@ -2,6 +2,8 @@
 # Scales the Swarm and the workers. New hosts in swarm_managers or agents join. Hosts in swarm_managers_removed or agents_removed leave, even if they
 # are down, unless they are still in swarm_managers or agents. Workers stop on hosts in agents_removed that are not in agents, and Flower stops on
 # hosts in flower_removed. The playbook is idempotent: if it is interrupted, run it again.
+- name: Check that the applications keep their data
+  ansible.builtin.import_playbook: parts/applications/check_data.yml
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
 - name: Check the hosts' Debian releases

@@ -16,6 +16,9 @@
 - name: Check the stores that this run skips
   ansible.builtin.import_playbook: parts/check_skipped_stores.yml
   vars: *connection
+- name: Check that the applications keep their data
+  ansible.builtin.import_playbook: parts/applications/check_data.yml
+  vars: *connection
 - name: Prepare every host
   ansible.builtin.import_playbook: base.yml
   vars: *connection

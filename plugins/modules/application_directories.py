@@ -28,6 +28,7 @@ options:
     elements: dict
   volumes: {description: "The planned volumes, each with the key C(application).", type: list, elements: dict, default: []}
   names: {description: The applications whose volumes may be moved or deleted., type: list, elements: str, default: []}
+  abandon: {description: The names of the data that may lose its users., type: list, elements: str, default: []}
   local: {description: RV(local) by the address of each node in the run., type: dict, default: {}}
   root: {description: The mount point of the replicated file system., type: path, default: /srv/sutazai-volumes}
   protected_directory: {description: A directory on the controller that must never be copied., type: str}
@@ -76,13 +77,22 @@ from ansible_collections.sutazai.platform.plugins.module_utils.volumes import di
 def stop(engine: Engine, given: Mapping[str, Any], check_mode: bool) -> list[dict[str, Any]]:
     if check_mode and no_swarm_yet(engine):
         return []
-    cluster = Cluster(engine)
+    cluster, services = Cluster(engine), engine.get("/services")
+    specs = [each["Spec"]["TaskTemplate"].get("ContainerSpec", {}) for each in services]
+    used = {mount.get("Source") for spec in specs for mount in spec.get("Mounts") or ()}
+    # The replicated data of these volumes is abandoned, by this run or by an earlier one.
+    volumes = [
+        each
+        for each in given["volumes"]
+        if each["storage"] == "replicated"
+        or not (each["docker_name"] in used or f"{each['application']}/volumes/{each['name']}" in given["abandon"])
+    ]
     moving: list[dict[str, Any]] = moves.planned(
-        given["volumes"], Path(given["root"]), cluster.nodes, given["local"], given["names"]
+        volumes, Path(given["root"]), cluster.nodes, given["local"], given["names"]
     )
     if moving and not check_mode:
         labels = {pins.label(each["application"], each["docker_name"]) for each in moving}
-        users = [each for each in engine.get("/services") if labels & pins.labels_of(each["Spec"])]
+        users = [each for each in services if labels & pins.labels_of(each["Spec"])]
         cluster.remove_services(users, given["wait_seconds"])
     return moving
 
@@ -131,6 +141,7 @@ def main() -> None:
             "applications": {"type": "list", "elements": "dict"},
             "volumes": {"type": "list", "elements": "dict", "default": []},
             "names": {"type": "list", "elements": "str", "default": []},
+            "abandon": {"type": "list", "elements": "str", "default": []},
             "local": {"type": "dict", "default": {}},
             "root": {"type": "path", "default": "/srv/sutazai-volumes"},
             "protected_directory": {"type": "str"},

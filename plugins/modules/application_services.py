@@ -86,6 +86,12 @@ options:
     type: list
     elements: str
     default: []
+  abandon:
+    description: The names of the data that may lose its users. With O(setup) or O(state=previous), any other such data stops the module.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.3.0
   wait_seconds:
     description: >-
       Time to wait for a service's next replica after its dependencies are ready, in seconds. The module then rolls an unfinished
@@ -188,6 +194,7 @@ def main() -> None:
             "ipvs": {"type": "dict", "default": {}},
             "nodes": {"type": "list", "elements": "str"},
             "down": {"type": "list", "elements": "str", "default": []},
+            "abandon": {"type": "list", "elements": "str", "default": []},
             "wait_seconds": {"type": "int", "default": 600},
             "parallel_services": {"type": "int", "default": PARALLEL_SERVICES},
         },
@@ -207,6 +214,7 @@ def main() -> None:
         module.warn,
         given["parallel_services"],
         given["down"],
+        given["abandon"],
     )
     try:
         services, others = given["services"] if state == "present" else [], given["other_services"]

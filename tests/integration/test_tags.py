@@ -15,7 +15,7 @@ from tests.integration.noting_roles import Platform
 from tests.quality.project import CHECKOUT, ROLES, load_yaml, roles, text_of
 
 IMPORTED = [Path(play["ansible.builtin.import_playbook"]) for play in load_yaml(CHECKOUT / "playbooks/site.yml")]
-CHECKS = ("preflight", "check_skipped_stores")
+CHECKS = ("preflight", "check_skipped_stores", "check_data", "check_routes")
 #: A layer that site.yml imports in parts has the name of their folder.
 LAYERS = list(dict.fromkeys(path.parent.name or path.stem for path in IMPORTED if path.stem not in CHECKS))
 #: Other roles use these; they are no part of the platform by themselves.

@@ -1,17 +1,13 @@
 ---
 # Deploys the applications' stores, networks and proxies.
+- name: Check that the applications keep their data
+  ansible.builtin.import_playbook: check_data.yml
+  vars: {__data_required: true}
+
 - name: Find the hosts that serve applications
   hosts: "{{ ['swarm_managers', 'agents', 'application_redis', 'postgresql', 'rabbitmq', 'volumes'] | sutazai.platform.existing_groups(groups) }}"
   gather_facts: false
   tasks:
-    - name: Check the applications and their Compose files
-      sutazai.platform.preflight_inventory:
-        print_problems: true
-      run_once: true
-      when:
-        - applications | default([], true) | length > 0
-        - __preflight_inventory is not defined # site.yml has checked them
-      tags: [applications, application_services]
     - name: Group the hosts that serve applications
       ansible.builtin.group_by:
         key: "applications_on_{{ item }}"

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
@@ -11,6 +12,7 @@ from typing import Any
 from ansible_collections.sutazai.platform.plugins.module_utils.applications.order import start_order
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import (
     application,
+    data,
     dependents,
     endpoints,
     pins,
@@ -63,7 +65,9 @@ class Deployment:
         warn: Callable[[str], None],
         parallel: int = PARALLEL_SERVICES,
         down: Sequence[str] = (),
+        abandon: Collection[str] = (),
     ) -> None:
+        self.abandon = sorted(each for each in abandon if each.partition("/")[0] == name)
         self.cluster, self.engine, self.name, self.down = cluster, cluster.engine, name, down
         self.seconds, self.check_mode, self.warn, self.parallel = seconds, check_mode, warn, parallel
         self.result: dict[str, Any] = {
@@ -86,7 +90,9 @@ class Deployment:
     def remove(self, forget_volumes: bool) -> None:
         def dropped(key: str) -> bool:
             own = (prepared.label(self.name), setup.label(self.name))
-            return key in own or (forget_volumes and key.startswith(pins.label(self.name)))
+            return key in own or (
+                forget_volumes and (key.startswith(pins.label(self.name)) or key == data.label(self.name))
+            )
 
         self._remove(list(self._present().values()))
         self._label_nodes(self.cluster.nodes, {}, dropped)
@@ -102,11 +108,16 @@ class Deployment:
         self._require_no_restore()
         pins.require_moved(self.name, context.setup.get("volumes", ()), self.cluster.nodes)
         fingerprint = setup.fingerprint(context.setup, self.cluster.salt)
-        if context.release:
-            setup.require(self.name, fingerprint, self.cluster.nodes)
         everything = self.engine.get("/services")
         present = application.services_of(self.name, everything)
         names = {each.options["name"] for each in planned}
+        kept = {name: each for name, each in present.items() if name in names or name in context.links}
+        after = [data.summary(self.name, each.options, each.volumes) for each in planned]
+        after += [data.deployed(self.name, each["Spec"]) for name, each in kept.items() if name not in names]
+        store = context.setup.get("stores", {}).get("postgresql") if self._setup() == {fingerprint} else None
+        abandoned = self._abandoned(present, after, store and store[0]["databases"]) if context.setup else {}
+        if context.release:
+            setup.require(self.name, fingerprint, self.cluster.nodes)
         if taken := sorted(names & {each["Spec"]["Name"] for each in everything} - set(present)):
             raise ServiceError(
                 f"The Swarm services {', '.join(taken)} exist, but do not belong to the application {self.name}. "
@@ -114,7 +125,6 @@ class Deployment:
             )
         if missing := sorted({other for name in names for other in context.links.get(name, ())} - names - set(present)):
             raise ServiceError(f"No service was changed, because {missing[0]} is not deployed. Add it to the release.")
-        kept = {name: each for name, each in present.items() if name in names or name in context.links}
         nodes = self.cluster.nodes if addresses is None else self._labelled(addresses, fingerprint, context.ipvs)
         services = {
             each.name: Service(self.cluster, application.pinned_options(self.name, each), self.warn, scope=self.name)
@@ -137,7 +147,7 @@ class Deployment:
         if context.setup and (present or self.history.last) and (updated or removed) and not self.check_mode:
             before = {name: present[name]["Spec"] if name in present else None for name in updated + removed}
             self.history.start(before, context.links, {fingerprint, *self._setup()})
-        self._label_nodes(nodes, places, lambda _key: False)
+        self._label_nodes(nodes, places, lambda _key: False, abandoned)
         # First, so that a renamed service never runs twice on one volume.
         self._remove([present[name] for name in removed])
         self._deploy(services, planned, present, context.links, [*updated, *self.history.unfinished])
@@ -154,6 +164,10 @@ class Deployment:
             )
         present, before = self._present(), last["before"]
         jobs = sorted(name for name in before if model.is_job(before[name] or present.get(name, {}).get("Spec", {})))
+        specs = {name: each["Spec"] for name, each in present.items()}
+        specs |= {name: spec for name, spec in before.items() if name not in jobs}
+        abandoned = self._abandoned(present, [data.deployed(self.name, spec) for spec in specs.values() if spec], {})
+        self._label_nodes(self.cluster.nodes, {}, lambda _key: False, abandoned)
         if jobs:
             self.warn(f"The rollback neither repeats nor reverts these jobs: {', '.join(jobs)}.")
         services = {name: Stored(self.cluster, spec) for name, spec in before.items() if spec and name not in jobs}
@@ -182,6 +196,15 @@ class Deployment:
             self._deploy(services, [], present, {}, ())
         elif problems := self._roll_out(services, _in_order(services, {} if stop else links), self._record):
             raise ServiceError("\n".join(problems))
+
+    def _abandoned(self, present: Mapping[str, Json], after: Sequence[Json], databases: Json | None) -> dict[str, str]:
+        """Returns the node label that records a confirmed loss of data. Any other loss raises ServiceError."""
+        before = [data.deployed(self.name, each["Spec"]) for each in present.values()]
+        comparison = data.Comparison(self.name, self.cluster.nodes, before, after)
+        data.require(losses := comparison.mounts() | comparison.addresses(databases, databases), self.abandon)
+        key, names = data.label(self.name), ",".join(self.abandon)
+        recorded = any(_labels(node).get(key, "").partition(" ")[2] == names for node in self.cluster.nodes)
+        return {key: f"{int(time.time())} {names}"} if losses or (names and not recorded) else {}
 
     def _keep_stopped(self, services: Mapping[str, Service], present: Mapping[str, Json]) -> None:
         if stopped.any_stopped(present.values()):
@@ -331,10 +354,12 @@ class Deployment:
             labelled.append({**node, "Spec": {**node["Spec"], "Labels": labels}})
         return labelled
 
-    def _label_nodes(self, wanted: Sequence[Json], places: dict[str, str], dropped: Callable[[str], bool]) -> None:
+    def _label_nodes(
+        self, wanted: Sequence[Json], places: dict[str, str], dropped: Callable[[str], bool], added: Json | None = None
+    ) -> None:
         self.result["pinned"] = {volume: self.cluster.hostnames[node] for volume, node in places.items()}
         for node, labelled in zip(self.cluster.nodes, wanted, strict=True):
-            after = {key: value for key, value in _labels(labelled).items() if not dropped(key)}
+            after = {key: value for key, value in {**_labels(labelled), **(added or {})}.items() if not dropped(key)}
             after.update({pins.label(self.name, volume): "true" for volume in places if places[volume] == node["ID"]})
             if after == _labels(node):
                 continue

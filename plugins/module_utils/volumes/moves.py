@@ -41,7 +41,7 @@ def planned(
             if path.exists():
                 raise MoveError(
                     f"The volume {name} is no longer replicated, but its data is in {path}. Restore the setting, or "
-                    f"move the data as {MANUAL} describes."
+                    f"move the data as {MANUAL} describes. Or add -e abandon_data={application}/volumes/{volume['name']}."
                 )
         elif addresses and application not in requested:
             raise MoveError(

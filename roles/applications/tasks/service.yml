@@ -13,6 +13,7 @@
     parallel_services: "{{ applications_parallel_services }}"
     nodes: "{{ __applications_prepared }}"
     down: "{{ __applications_down_addresses }}"
+    abandon: "{{ __applications_abandon }}"
     release: "{{ __applications_release is defined }}"
     endpoint_mode: "{{ applications_endpoint_mode }}"
     ipvs: >-

@@ -9,6 +9,7 @@
     step: stop
     applications: "{{ __applications_plan }}"
     names: "{{ [move_volumes | default([])] | flatten | map('split', ',') | flatten | select | list }}"
+    abandon: "{{ __applications_abandon }}"
     local: >-
       {{ dict(ansible_play_hosts | map('extract', hostvars, 'platform_address')
               | zip(ansible_play_hosts | map('extract', hostvars, ['__applications_local_volumes', 'local']))) }}

@@ -4,6 +4,7 @@ __applications_manager: "{{ (__applications_managers_in_play + applications_mana
 __applications_deploys: "{{ inventory_hostname == __applications_manager }}"
 __applications_down: "{{ groups['platform_down'] | default([]) }}"
 __applications_down_addresses: "{{ applications_nodes | intersect(__applications_down) | map('extract', hostvars, 'platform_address') | list }}"
+__applications_abandon: "{{ [abandon_data | default([])] | flatten | map('split', ',') | flatten | select | list }}"
 __applications_outside: "{{ applications_nodes | reject('in', ansible_play_hosts + __applications_down) | list }}"
 # If tags leave out the networks or the proxies, a new node must not get tasks.
 __applications_other_tags: [application_network, application_proxy, application_postgresql]
