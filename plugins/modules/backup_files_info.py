@@ -106,7 +106,7 @@ def main() -> None:
         for host, path in directories.items()
         for backup in backup_files.found(path, component, module.params["suffix"])
     ]
-    backups.sort(key=lambda backup: backup["time"], reverse=True)
+    backups.sort(key=lambda backup: backup_files.recency(backup["time"]), reverse=True)
     since = module.params["since"]
     begun = os.stat(since).st_mtime if since and os.path.exists(since) else 0.0
     if backups:

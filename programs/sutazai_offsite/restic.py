@@ -19,6 +19,7 @@ Settings = Mapping[str, Any]
 QUERY_SECONDS = 120
 NO_REPOSITORY = re.compile(r"specified (key|bucket) does not exist|repository does not exist")
 BAD_CERTIFICATE = "x509: "  # restic retries this error too
+CLOCK_TOLERANCE_SECONDS = 600
 INCOMPLETE = 3  # restic's exit status if it saved a snapshot without some of the files
 
 
@@ -40,6 +41,16 @@ class Snapshot:
     def data_time(self) -> int:
         """The time up to which the backup has the store's data."""
         return int(self.tags["data_time"])
+
+    @property
+    def recency(self) -> tuple[bool, int, float]:
+        """A key that sorts the newest data last."""
+        return is_past(self.data_time), self.data_time, self.time
+
+
+def is_past(seconds: float) -> bool:
+    """Returns false for a date in the future. Only a wrong clock gives a backup such a date, so it counts as old."""
+    return seconds <= time.time() + CLOCK_TOLERANCE_SECONDS
 
 
 def last_lines(text: str, count: int = 6) -> str:
@@ -139,13 +150,13 @@ class Repository:
         return outcome
 
     def snapshots(self) -> list[Snapshot]:
-        """Oldest first."""
+        """Returns the snapshots, oldest first. The controller numbers its snapshots, because several clocks date them."""
         found = []
         for entry in json.loads(self.run("snapshots", "--json", "--no-lock", seconds=QUERY_SECONDS)) or []:
             tags = dict(tag.split("=", 1) for tag in entry.get("tags") or [] if "=" in tag)
             if "backup" in tags:
                 found.append(Snapshot(entry["id"], datetime.fromisoformat(entry["time"]).timestamp(), tags))
-        return sorted(found, key=lambda snapshot: snapshot.time)
+        return sorted(found, key=lambda each: (int(each.tags.get("number", 0)), is_past(each.time), each.time))
 
     def save(self, directory: Path, names: Sequence[str], tags: Mapping[str, object], *options: str) -> None:
         tagged = [f"--tag={name}={value}" for name, value in tags.items()]
@@ -165,11 +176,11 @@ class Repository:
     def restore(self, snapshot: Snapshot, target: Path) -> None:
         self.run("restore", "--no-lock", "--quiet", "--verify", f"--target={target}", snapshot.id)
 
-    def expire(self) -> None:
-        """The policy counts hours and days that have a snapshot, so nothing expires while uploads are stopped."""
+    def expire(self, *options: str) -> None:
+        """Deletes old snapshots. The policy counts hours and days that have one, so nothing expires without uploads."""
         keep = [f"--keep-hourly={self.settings['keep_hourly']}", f"--keep-daily={self.settings['keep_daily']}"]
         self.run("unlock")  # only the locks of processes that have died
-        self.run("forget", "--quiet", "--prune", "--group-by=host", "--keep-last=3", *keep)
+        self.run("forget", "--quiet", "--prune", "--group-by=host", "--keep-last=3", *keep, *options)
 
 
 def owns(marker: Path, identity: str) -> bool:

@@ -16,7 +16,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from .restic import QUERY_SECONDS, Problem, Repository, Settings, Snapshot, owns, write
+from .restic import QUERY_SECONDS, Problem, Repository, Settings, Snapshot, is_past, owns, write
 
 STAMP = "%Y%m%dT%H%M%SZ"
 EXPIRE_EVERY_SECONDS = 86400
@@ -86,11 +86,14 @@ class Store:
         return self.repository().claim(self.marker, take_over)
 
     def newest(self) -> tuple[list[str], dict[str, object]] | None:
-        """The files of the newest local backup, and the tags of its snapshot."""
+        """Returns the files of the newest local backup, and the tags of its snapshot."""
         pattern = re.compile(rf"{self.name}-(\d{{8}}T\d{{6}}Z)\.{self.options['suffix']}")
-        for name in sorted(os.listdir(self.directory), reverse=True):
-            if (match := pattern.fullmatch(name)) and (self.directory / f"{name}.about").exists():
-                return [name, f"{name}.about"], {"backup": name, "content": name, "data_time": seconds_of(match[1])}
+        dated = [
+            (seconds_of(match[1]), match[0]) for match in map(pattern.fullmatch, os.listdir(self.directory)) if match
+        ]
+        for seconds, name in sorted(dated, key=lambda each: (is_past(each[0]), each), reverse=True):
+            if (self.directory / f"{name}.about").exists():
+                return [name, f"{name}.about"], {"backup": name, "content": name, "data_time": seconds}
         return None
 
     def summary(self, newest: tuple[list[str], dict[str, object]] | None) -> str:
@@ -140,7 +143,7 @@ class Store:
     def select(self, repository: Repository, until: str = "") -> Snapshot | None:
         if not repository.identity():
             return None
-        for snapshot in sorted(repository.snapshots(), key=lambda each: (each.data_time, each.time), reverse=True):
+        for snapshot in sorted(repository.snapshots(), key=lambda each: each.recency, reverse=True):
             if (not until or snapshot.data_time <= seconds_of(until)) and self.usable(repository, snapshot):
                 return snapshot
         return None
@@ -254,7 +257,7 @@ class PostgreSQL(Store):
 
 class Neo4j(Store):
     def find(self, until: str, skipped: list[str]) -> tuple[Repository, Snapshot] | None:
-        """Either host may be the primary, which restores from its own disk. So each host takes the newest backup of all."""
+        """Returns the newest backup of all hosts, because either host may be the primary, which restores from its own disk."""
         repositories = [self.repository(host) for host in self.options["hosts"] if f"{self.name}/{host}" not in skipped]
         found = [(each, snapshot) for each in repositories if (snapshot := self.select(each, until))]
-        return max(found, key=lambda pair: pair[1].data_time, default=None)
+        return max(found, key=lambda pair: pair[1].recency, default=None)

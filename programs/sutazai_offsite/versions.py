@@ -32,7 +32,7 @@ def versions(settings: Settings) -> dict[str, str]:
             if store in skipped or path in skipped or not repository.identity():
                 continue
             if usable := [each for each in repository.snapshots() if not until or each.data_time <= seconds_of(until)]:
-                found[store] = read(repository, max(usable, key=lambda each: (each.data_time, each.time)))
+                found[store] = read(repository, max(usable, key=lambda each: each.recency))
                 break
     return found
 

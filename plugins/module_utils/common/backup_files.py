@@ -19,6 +19,7 @@ import time
 from collections.abc import Callable, Sequence
 
 TIME = r"\d{8}T\d{6}Z"
+CLOCK_TOLERANCE_SECONDS = 600
 ABOUT = ".about"  # what the backup holds, in JSON, beside it
 
 
@@ -71,8 +72,13 @@ def seconds_of(stamp: str) -> float:
     return calendar.timegm(time.strptime(stamp, "%Y%m%dT%H%M%SZ"))
 
 
+def recency(stamp: str) -> tuple[bool, str]:
+    """Returns a key that sorts the newest backup last. A date in the future comes from a wrong clock, and counts as old."""
+    return stamp <= time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(time.time() + CLOCK_TOLERANCE_SECONDS)), stamp
+
+
 def found(directory: str, component: str, suffix: str = "") -> list[dict]:
-    """The backups in the directory, newest first.
+    """Returns the backups in the directory, newest first.
 
     Without `suffix`, the files that have a description show which suffix backups have.
     Others, such as an operator's checksums or encrypted copies, are ignored.
@@ -86,7 +92,7 @@ def found(directory: str, component: str, suffix: str = "") -> list[dict]:
     ):
         names = [name for name in names if name.endswith(suffixes)]
     backups = []
-    for name in sorted(names, reverse=True):
+    for name in sorted(names, key=lambda name: (recency(time_of(name, component)), name), reverse=True):
         path = os.path.join(directory, name)
         backups.append(
             {
@@ -250,9 +256,9 @@ def main(component: str, make: Callable[[str], dict], suffix: str = "backup", co
 
 
 def choose(backups: Sequence[dict], wanted: str) -> dict:
-    """One of many hosts' backups (each with its `host`): the newest, or the newest of what is wanted.
+    """Returns the newest of the hosts' backups that matches `wanted`.
 
-    That is a host, `host/file name`, a file name, or a time: then the newest that isn't younger.
+    That is empty, a host, `host/file name`, a file name, or the latest allowed time.
     """
     if not backups:
         raise Problem("There is no backup on any host that was searched.")
@@ -263,7 +269,7 @@ def choose(backups: Sequence[dict], wanted: str) -> dict:
             "name>; a path on the controller; a timestamp such as 20261124T220000Z. A timestamp selects the newest "
             f"backup up to that time. Available backups: {listing(backups)}."
         )
-    return max(fit, key=lambda backup: (backup["time"], backup["host"]))
+    return max(fit, key=lambda backup: (recency(backup["time"]), backup["host"]))
 
 
 def matching(backups: Sequence[dict], wanted: str) -> list[dict]:

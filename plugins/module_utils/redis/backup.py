@@ -11,6 +11,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.common.backup_fil
     Problem,
     listing,
     matching,
+    recency,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.redis.layout import SLOTS
 from ansible_collections.sutazai.platform.plugins.module_utils.redis.state import slots_text
@@ -36,7 +37,7 @@ def text_of_slots(slots: Iterable[int]) -> str:
 
 
 def plan(backups: Sequence[dict], wanted: str, members: Sequence[str], staging: str = "") -> list[dict]:
-    """Which backups are loaded, each on which member and for which slots. Of each slot the newest backup counts.
+    """Returns which backups are loaded, on which member and for which slots. Of each slot the newest backup counts.
 
     With `staging` the backups are on the controller, and have to be brought to that directory of the member first.
     """
@@ -44,7 +45,9 @@ def plan(backups: Sequence[dict], wanted: str, members: Sequence[str], staging: 
         backups = up_to(backups, wanted)
     usable = [backup for backup in backups if backup["about"].get("slots")]
     missing, chosen = set(range(SLOTS)), []
-    for backup in sorted(usable, key=lambda one: (one["time"], one["about"].get("role") == "master"), reverse=True):
+    for backup in sorted(
+        usable, key=lambda one: (recency(one["time"]), one["about"].get("role") == "master"), reverse=True
+    ):
         slots = parse_slots(backup["about"]["slots"]) & missing
         if not slots:
             continue

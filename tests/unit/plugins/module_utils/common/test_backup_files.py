@@ -21,6 +21,13 @@ def backup(host, name, component="consul"):
     return {"host": host, "name": name, "path": f"/b/{name}", "time": backup_files.time_of(name, component)}
 
 
+def test_a_backup_from_the_future_is_not_the_newest(tmp_path):
+    wrong, right = (take(str(tmp_path), "redis", 2, writes("x"), now=moment) for moment in (MOMENT * 2, MOMENT))
+    backups = [{**each, "host": "a"} for each in found(str(tmp_path), "redis")]
+    assert [each["name"] for each in backups] == [right["name"], wrong["name"]]
+    assert (choose(backups, "")["name"], choose(backups, wrong["name"])["name"]) == (right["name"], wrong["name"])
+
+
 def writes(text):
     def make(path):
         Path(path).write_text(text)
