@@ -41,7 +41,9 @@
 
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
-  vars: {__guard_recovery: true}
+  vars:
+    __guard_recovery: true
+    __guard_inherited: "{{ (__offsite_controller.stdout | default('{}', true) | from_json).controller.state | default({}) }}"
 
 - name: Check the inventory and the hosts
   ansible.builtin.import_playbook: preflight.yml

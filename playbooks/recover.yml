@@ -28,7 +28,7 @@
 
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
-  vars: {__guard_recovery: true, __guard_only_reads: "{{ recover_confirm is undefined }}"}
+  vars: {__guard_recovery: true, __guard_defer: true, __guard_only_reads: "{{ recover_confirm is undefined }}"}
 
 - name: Check the inventory before the recovery
   ansible.builtin.import_playbook: preflight.yml
@@ -44,6 +44,9 @@
   vars:
     __lost: *lost
     __marker: &marker /var/lib/sutazai-recovering
+    __older_inventory: &older >-
+      {{ __guard_held.results | default([]) | map(attribute='older', default='') | select | unique
+         | map('regex_replace', '(?s).+', 'WARNING: \g<0> If the recovery runs without that change, pull afterwards and run site.') | list }}
     __clusters: [consul_servers, postgresql, redis, application_redis, rabbitmq, swarm_managers]
   module_defaults:
     sutazai.platform.recovery_info: &connection
@@ -80,6 +83,9 @@
 - name: Check the new machines
   ansible.builtin.import_playbook: preflight.yml
   vars: {__preflight_hosts: *lost, __preflight_restoring: true}
+
+- name: Take the lock of any other run
+  ansible.builtin.import_playbook: parts/take_lock.yml
 
 - name: Restore the quorums
   hosts: all
@@ -125,9 +131,12 @@
 
     - name: Print the result of the recovery
       sutazai.platform.display_text:
-        lines:
+        lines: "{{ __result + __older_inventory }}"
+      vars:
+        __lost: *lost
+        __older_inventory: *older
+        __result:
           - "The recovery is complete. New machines: {{ __lost | join(', ') }}."
           - Keep the old machines off. Check your data against the plan's losses, and then run sutazai.platform.backup.
-      vars: {__lost: *lost}
       when: groups['all'] | difference(ansible_play_hosts) | length == 0
       run_once: true # noqa: run-once[task] one result for all hosts

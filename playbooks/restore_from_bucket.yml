@@ -10,7 +10,7 @@
   ansible.builtin.import_playbook: parts/offsite/validate.yml
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
-  vars: {__guard_recovery: true}
+  vars: {__guard_recovery: true, __guard_defer: true}
 
 # No store is stopped or changed until the backups of all stores are downloaded and valid.
 - name: Download the backups
@@ -25,6 +25,9 @@
   vars: {__restore_downloads: true}
   when: "'offsite_fetched_postgresql' in groups"
 
+- name: Take the lock of any other run
+  ansible.builtin.import_playbook: parts/take_lock.yml
+  when: restore_component != 'applications' # their backups are checked later
 - name: Stop PostgreSQL and replace its repositories
   ansible.builtin.import_playbook: parts/offsite/postgresql_stop.yml
 - name: Restore PostgreSQL

@@ -5,7 +5,7 @@
 #   -e uninstall_delete_data=true   also delete the data, the backups on the hosts, and the services' settings
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
-  vars: {__guard_only_reads: "{{ uninstall_confirm is undefined }}"}
+  vars: {__guard_only_reads: "{{ uninstall_confirm is undefined }}", __guard_record: false}
 
 - name: Uninstall the platform
   # The old servers of a migration are not part of the platform.
@@ -23,6 +23,9 @@
       {%- set _ = merged.update({name[:-8]: groups[name[:-8]] | default([]) + groups[name]}) -%}
       {%- endfor -%}
       {{ merged }}
+    # The host's record is deleted with the data, so this file lets an interrupted run continue.
+    __begun: /var/lib/sutazai.uninstall-{{ platform_name }}
+    __recorded: "{{ __pki_deployed.results[0].deployed.platform | default('') == platform_name | string or __uninstall_begun.stat.exists }}"
     __roles: "{{ __groups | sutazai.platform.roles_with('main', inventory_hostname, gateway_engine | default('')) | map(attribute='role') }}"
   module_defaults:
     sutazai.platform.uninstall:
@@ -35,10 +38,22 @@
       changed_when: false # it only reads
       register: __uninstall_plan
 
+    - name: Check for an interrupted uninstallation
+      ansible.builtin.stat: {path: "{{ __begun }}"}
+      register: __uninstall_begun
+
+    - name: Fail if a host has software or data, but no record of this platform
+      ansible.builtin.assert:
+        that: __recorded or not (__uninstall_plan.units or __uninstall_plan.packages or __uninstall_plan.data)
+        quiet: true
+        fail_msg: >-
+          Nothing was changed, because {{ inventory_hostname }} has no record of the platform {{ platform_name }}. Check the host's address, or exclude the
+          host with --limit. If an earlier release has installed the host, run the playbook base with --tags pki, which writes the record.
+
     - name: Print the plan of the uninstallation
       sutazai.platform.display_text:
         lines:
-          - "{{ inventory_hostname }}:"
+          - "{{ inventory_hostname }}:{{ '' if __recorded else ' The platform is not installed here.' }}"
           - "  Stop {{ __uninstall_plan.units | length }} units, and remove these packages: {{ __uninstall_plan.packages | join(' ') or 'none' }}"
           - "  {{ 'DELETE' if __uninstall_plan.deletes_data else 'Keep' }} this data: {{ __uninstall_plan.data | join(' ') or 'none' }}"
 
@@ -49,6 +64,14 @@
         fail_msg: Nothing was changed. To carry out the plan above, add -e uninstall_confirm={{ platform_name }}.
       run_once: true # noqa: run-once[task] the same for all hosts
       when: not ansible_check_mode
+
+    - name: Skip the hosts without the platform
+      ansible.builtin.meta: end_host
+      when: not __recorded
+
+    - name: Mark the uninstallation as started
+      ansible.builtin.copy: {dest: "{{ __begun }}", content: "", mode: "0600"}
+      when: __uninstall_plan.deletes_data
 
     # On all hosts first, so that the stores are still there for open requests and tasks.
     - name: Stop the timers, the edge, the workers and the containers
@@ -61,3 +84,6 @@
 
     - name: Stop the remaining services and remove the platform
       sutazai.platform.uninstall:
+
+    - name: Remove the marker of the uninstallation
+      ansible.builtin.file: {path: "{{ __begun }}", state: absent}

@@ -1,7 +1,8 @@
 ---
-# Stops the run if the controller lacks a key that the hosts use, another run has the lock, or the inventory is older than the applied one.
+# Stops the run if the hosts belong to another platform, the controller lacks their keys, another run has the lock, or the inventory is outdated.
 # Import it before a playbook's first change. Only a run's first import has an effect.
 #   __guard_recovery    true for a disaster recovery, which neither a lock nor an older inventory stops
+#   __guard_defer       true if that recovery may still be rejected. It imports take_lock.yml before its first change
 #   __guard_only_reads  true if this run will change nothing
 #   __guard_record      false if this run deploys no settings of the inventory
 #   __skip_down_hosts   true for routine work, which goes on without the hosts that are down

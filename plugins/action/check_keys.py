@@ -39,7 +39,12 @@ class ActionModule(ActionBase):
             hosts={name: each["deployed"] for name, each in reports if "deployed" in each},
             unread={name: str(each.get("msg")).strip() for name, each in reports if "deployed" not in each},
         )
-        passphrase = str(self._templar.template(variables.get("pki_ca_passphrase", "")))
+        passphrase, name, previous = (
+            str(self._templar.template(variables.get(variable, "")))
+            for variable in ("pki_ca_passphrase", "platform_name", "platform_previous_name")
+        )
+        if problem := comparison.other_platform(name, previous):
+            return {"failed": True, "msg": problem}
         try:
             accepted = comparison.accepts_ca(ca_directory, passphrase, options["replace_ca"], options["installing"])
             unused = self.compare_files(comparison, variables)
@@ -61,7 +66,13 @@ class ActionModule(ActionBase):
         if not self._task.check_mode:
             for path in new:
                 create(path)
-        return {"changed": bool(new), "ca_accepted": accepted, "unused": [path.name for path in unused]}
+        served = {name: host["served"] for name, host in comparison.hosts.items() if host.get("served")}
+        return {
+            "changed": bool(new),
+            "ca_accepted": accepted,
+            "unused": [path.name for path in unused],
+            "served": served,
+        }
 
     def check_rotation(self, comparison: Comparison, variables: dict[str, Any], consent: str) -> str:
         """The error, or "", if the load balancers could get a new signing key before the agents."""

@@ -1,4 +1,4 @@
-"""Locks the platform and compares the inventory's revision. The module of the same name is the documentation."""
+"""Locks the platform, and compares the inventory's revision and keys. The module of the same name is the documentation."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import connection_loader
 from ansible.utils.display import Display
-from ansible_collections.sutazai.platform.plugins.plugin_utils import inventory_revision, run_lock
+from ansible_collections.sutazai.platform.plugins.plugin_utils import inventory_revision, revoked_keys, run_lock
 from ansible_collections.sutazai.platform.plugins.plugin_utils.run_lock import Holder, HostError, Lock
 
 OPTIONS = {
@@ -23,6 +23,9 @@ OPTIONS = {
     "requests": {"type": "list", "elements": "dict", "default": []},
     "last": {"type": "bool", "default": True},
     "recovery": {"type": "bool", "default": False},
+    "defer": {"type": "bool", "default": False},
+    "inherited": {"type": "dict", "default": {}},
+    "restore_keys": {"type": "str", "default": ""},
     "record": {"type": "bool", "default": True},
     "take_lock": {"type": "str", "default": ""},
     "rollback": {"type": "str", "default": ""},
@@ -31,6 +34,9 @@ OPTIONS = {
 }
 LOCKS = "/run/sutazai-runs"  # a full disk does not affect /run
 REVISION = "/var/lib/sutazai-revision"
+#: Not part of the revision, which the release 0.3.0 would rewrite without it.
+STATE = "/var/lib/sutazai-guard"
+FILES = {"applied": REVISION, "state": STATE}
 RECORD = 'set -e; umask 077; mkdir -p "${1%/*}"; printf "%s\\n" "$2" >"$1.new"; sync "$1.new"; mv "$1.new" "$1"'
 
 
@@ -40,7 +46,7 @@ class ActionModule(ActionBase):
     def run(self, tmp: Any = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         super().run(tmp, task_vars)
         self.options = self.validate_argument_spec(OPTIONS)[1]
-        self.revision_file = self.options["root"] + REVISION
+        self.variables = task_vars or {}
         self.use_own_connection()
         playbooks = ", ".join(Path(name).name for name in context.CLIARGS.get("args", ()))
         run = run_lock.this_run(self.options["recovery"], playbooks)
@@ -48,7 +54,7 @@ class ActionModule(ActionBase):
         try:
             if self.options["step"] == "request":
                 return {"changed": False, **self.request(lock)}
-            return {"changed": False, **self.hold(lock, (task_vars or {})["ansible_inventory_sources"])}
+            return {"changed": False, **self.hold(lock)}
         except HostError as error:
             Display().warning(f"{self._task.delegate_to} cannot store this run's lock and revision: {error}")
             return {"changed": False, "refusal": "", "unavailable": True}
@@ -73,18 +79,25 @@ class ActionModule(ActionBase):
             raise HostError(f"{result['stdout']} {result['stderr']}".strip())
         return str(result["stdout"])
 
+    def read(self, name: str) -> dict[str, Any]:
+        path = shlex.quote(self.options["root"] + name)
+        output = self.execute(f"[ ! -e {path} ] || cat {path}")
+        with contextlib.suppress(ValueError):  # a damaged record must not block every run
+            return dict(json.loads(output[output.index("{") :]))
+        return {}
+
+    def write(self, name: str, record: Mapping[str, Any]) -> None:
+        self.execute(shlex.join(["sh", "-c", RECORD, "sh", self.options["root"] + name, json.dumps(record)]))
+
     def request(self, lock: Lock) -> dict[str, Any]:
         result = {"refusal": ""} if self._task.check_mode else self.wait_for(lock)
-        output = self.execute(f"[ ! -e {shlex.quote(self.revision_file)} ] || cat {shlex.quote(self.revision_file)}")
-        with contextlib.suppress(ValueError):  # a damaged record must not block every run
-            return {**result, "applied": json.loads(output[output.index("{") :])}
-        return result
+        return result | {key: record for key, name in FILES.items() if (record := self.read(name))}
 
     def may_evict(self, holder: Holder) -> bool:
         return holder["id"] == self.options["take_lock"] or (self.options["recovery"] and not holder["recovery"])
 
     def wait_for(self, lock: Lock) -> dict[str, Any]:
-        """Another run's lock is final only after that run has renewed it. A killed run's lock expires instead."""
+        """Takes a provisional lock. Another run's lock is final only once it is renewed, so a killed run's lock expires."""
         evicted: dict[str, bool] = {}
         seen: dict[str, int] = {}
         deadline = time.monotonic() + self.options["wait_seconds"]
@@ -92,6 +105,8 @@ class ActionModule(ActionBase):
             holder = holders[0]
             if run_lock.has_started(holder, lock.run):
                 return {"refusal": "", "nested": True}
+            if self.options["defer"] and self.may_evict(holder) and not run_lock.has_exited(holder):
+                return {"refusal": "", "deferred": True}
             if run_lock.has_exited(holder) or self.may_evict(holder):
                 evicted[holder["id"]] = not run_lock.has_exited(holder)
                 continue
@@ -104,50 +119,96 @@ class ActionModule(ActionBase):
             time.sleep(2)
         return {"refusal": "", "evicted": evicted}
 
-    def hold(self, lock: Lock, sources: list[str]) -> dict[str, Any]:
-        requests = self.options["requests"]
-        records = [each["applied"] for each in requests if each.get("applied")]
-        applied: dict[str, Any] = max(records, key=lambda record: record["number"], default={})
-        evicted = {name: alive for each in requests for name, alive in each.get("evicted", {}).items()}
+    def hold(self, lock: Lock) -> dict[str, Any]:
+        requests, inherited = self.options["requests"], self.options["inherited"]
+        applied, last = (
+            max((each.get(key, {}) for each in requests), key=lambda record: record.get("number", 0), default={})
+            for key in FILES
+        )
+        counters = revoked_keys.merged(
+            each.get("state", {}).get("keys", {}) for each in [*requests, {"state": inherited}]
+        )
         problem = next((each["refusal"] for each in requests if each["refusal"]), "")
-        try:
-            revision, problem = (None, problem) if problem else self.compare(sources, applied, lock.run)
-        except AnsibleError as error:
-            revision, problem = None, "" if self.options["recovery"] else str(error)
+        revision, older, problem = (None, "", problem) if problem else self.compare(applied, lock.run)
+        if not problem:
+            counters, problem = self.compare_keys(counters, self.options["record"] and not older)
         if self._task.check_mode:
-            return {"refusal": problem}
-        if problem or any(each.get("nested") for each in requests):
+            return {"refusal": problem, "older": older}
+        if problem or any(each.get("deferred") for each in requests):
             lock.release()
-        elif holders := lock.renew(evicted):
-            problem = refusal(holders[0])
-        else:
-            lock.keep_in_background()
-            if self.options["last"] and any(evicted.values()):
-                Display().warning("This run has taken the lock of another run, and waits until that run has stopped.")
-                time.sleep(2 * run_lock.RENEW_SECONDS)
-        if revision is not None and (revision or applied) and not problem:
+            return {"refusal": problem, "older": older}
+        nested = any(each.get("nested") for each in requests)
+        state = {
+            "id": inherited.get("id") or last.get("id") or lock.run["id"].removeprefix("run-"),
+            "number": last.get("number", 0) + (not nested),
+            "operator": lock.run["operator"],
+            "keys": counters,
+        }
+        if nested:
+            lock.release()
+        elif problem := self.keep(lock, state["number"]):
+            return {"refusal": problem}
+        if revision is not None and (revision or applied):
             now = time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime())
-            record = {**revision, "number": applied.get("number", 0) + 1, "operator": lock.run["operator"], "time": now}
-            self.execute(shlex.join(["sh", "-c", RECORD, "sh", self.revision_file, json.dumps(record)]))
-        return {"refusal": problem}
+            number = applied.get("number", 0) + 1
+            self.write(REVISION, {**revision, "number": number, "operator": lock.run["operator"], "time": now})
+        if not (last or self.options["record"]):  # uninstall must leave no file on a host without the platform
+            return {"refusal": "", "older": older, "held": True}
+        self.write(STATE, state)
+        return {"refusal": "", "older": older, "held": True, "state": state}
 
-    def compare(self, sources: list[str], applied: Mapping[str, Any], run: Holder) -> tuple[dict[str, Any] | None, str]:
-        """The revision to record, or None to keep the applied one, and the refusal."""
-        revision, lacking = inventory_revision.compare(sources, applied, run_lock.start_time(run))
+    def keep(self, lock: Lock, number: int) -> str:
+        """Makes the lock final, or returns the refusal."""
+        evicted = {name: alive for each in self.options["requests"] for name, alive in each.get("evicted", {}).items()}
+        if holders := lock.renew(evicted):
+            return refusal(holders[0])
+        lock.keep_in_background(
+            lambda: last["operator"] if (last := self.read(STATE)).get("number", 0) > number else ""
+        )
+        if self.options["last"] and any(evicted.values()):
+            Display().warning("This run has taken the lock of another run, and waits until that run has stopped.")
+            time.sleep(2 * run_lock.RENEW_SECONDS)
+        return ""
+
+    def compare(self, applied: Mapping[str, Any], run: Holder) -> tuple[dict[str, Any] | None, str, str]:
+        """Returns the revision to record or None, the warning about an older inventory, and the refusal."""
+        sources = self.variables["ansible_inventory_sources"]
+        try:
+            revision, lacking = inventory_revision.compare(sources, applied, run_lock.start_time(run))
+        except AnsibleError as error:
+            return (None, str(error), "") if self.options["recovery"] else (None, "", str(error))
         if not lacking or self.options["rollback"] == inventory_revision.code(applied):
             if not self.options["record"]:
-                return None, ""
+                return None, "", ""
             if revision.get("changes") and not self._task.check_mode:
                 Display().warning(f"Commit and push {', '.join(revision['changes'])}. Other clones need these changes.")
-            return revision, ""
-        problem = (
+            return revision, "", ""
+        older = (
             f"This inventory is older than the one that {applied['operator']} applied at {applied['time']}, and could "
-            f"restore revoked keys. It lacks {lacking}."
+            f"restore revoked keys or passwords. It lacks {lacking}."
         )
         if self.options["recovery"] or self._task.check_mode:
+            Display().warning(older)
+            return None, older, ""
+        return (
+            None,
+            "",
+            f"{older} To roll back on purpose, add -e platform_rollback={inventory_revision.code(applied)}.",
+        )
+
+    def compare_keys(self, counters: dict[str, int], revoke: bool) -> tuple[dict[str, int], str]:
+        """Returns the keys' counters after this run, and the refusal."""
+        groups, hostvars = self.variables["groups"], self.variables["hostvars"]
+        balancers = groups.get("load_balancers", [])
+        keys = revoked_keys.of_hosts(hostvars[host] for host in {*balancers, *groups.get("gateways", [])})
+        if keys is None:
+            return counters, ""
+        served = [self.variables.get("__pki_keys", {}).get("served", {}).get(host, []) for host in balancers]
+        problem = revoked_keys.refusal(counters, keys, served, self.options["restore_keys"])
+        if problem and self._task.check_mode:
             Display().warning(problem)
-            return None, ""
-        return None, f"{problem} To roll back on purpose, add -e platform_rollback={inventory_revision.code(applied)}."
+            return counters, ""
+        return revoked_keys.updated(counters, keys, served) if revoke else counters, problem
 
 
 def refusal(holder: Holder) -> str:

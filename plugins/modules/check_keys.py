@@ -10,6 +10,7 @@ description:
   - Compares the CA, C(identity.keys) and C(applications.key) on the controller with the hosts' fingerprints. The role C(pki) runs this action.
   - Reads the variables C(platform_state_directory) and C(pki_ca_passphrase).
   - If C(platform_identity_keys) or C(platform_applications_key) is set, compares that variable instead of the file.
+  - Fails if a host has recorded another name than C(platform_name) or C(platform_previous_name).
   - Also fails if the load balancers would switch to a signing key that a running agent lacks.
 options:
   hosts:
@@ -53,6 +54,10 @@ RETURN = r"""
 ca_accepted:
   description: Whether the role C(pki) may install the controller's CA, or create the first CA.
   type: bool
+  returned: success
+served:
+  description: For each load balancer, the fingerprints of the consumers' keys that it accepts.
+  type: dict
   returned: success
 unused:
   description: The key files that no host depends on, and that may therefore be created.

@@ -39,6 +39,8 @@ deployed:
     - C(trusted) and C(issued) list the PEM certificates in C(ca.crt) and C(host.crt). C(managed) is true if the role C(pki) installed them.
     - C(identity) lists the fingerprints of the signing keys of the load balancer and the store proxy.
     - With O(agent_service), C(agents) lists the fingerprints that each running agent accepts, or C(agents_error) explains why they are unknown.
+    - C(platform) is the recorded name of the host's platform, and C(label) is that name in the settings of Prometheus.
+    - C(served) lists the fingerprints of the consumers' keys that the load balancer accepts.
     - C(passwords) maps each C(application/store) to the SHA-256 digest of its derived password.
   type: dict
   returned: if the host was read
@@ -52,7 +54,11 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.sutazai.platform.plugins.module_utils.common.keys import CERTIFICATE, key_fingerprint
+from ansible_collections.sutazai.platform.plugins.module_utils.common.keys import (
+    CERTIFICATE,
+    key_fingerprint,
+    served_fingerprint,
+)
 
 
 def matches(path: Path, pattern: str) -> list[Any]:
@@ -77,7 +83,11 @@ def password_digests(etc: Path) -> dict[str, str]:
 
 
 def deployed(tls: Path, etc: Path) -> dict[str, Any]:
+    served = matches(etc / "haproxy/haproxy.cfg", r"(?:var\(txn\.digest\) -m str |/issuer-)([0-9a-f]{16})")
     return {
+        "platform": "".join(matches(tls / "platform", r".+")),
+        "label": "".join(matches(etc / "prometheus/prometheus.yml", r"(?m)^ +platform: ([\w.-]+)$")[:1]),
+        "served": sorted(set(map(served_fingerprint, served))),
         "trusted": matches(tls / "ca.crt", CERTIFICATE),
         "issued": matches(tls / "host.crt", CERTIFICATE),
         "managed": (tls / "reload.d/00-system-trust").exists(),

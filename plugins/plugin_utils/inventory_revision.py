@@ -14,12 +14,16 @@ from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleActionFail
+from ansible_collections.sutazai.platform.plugins.plugin_utils import line_changes
 
 #: Ansible reads no other files of an inventory, so an editor's backup is no change.
 SUFFIXES = ("", ".yml", ".yaml", ".json", ".ini", ".toml")
 VARIABLES = ("group_vars", "host_vars")
 #: A rebase keeps these fields of a commit.
 AUTHORSHIP = "%at %ae %s"
+#: A rebased or squashed branch is recognized up to this length.
+RECORDED_COMMITS = 40
+PATCH = ("-p", "-U0", "--full-index", "--no-renames")
 
 
 def _digest(value: object) -> str:
@@ -50,7 +54,8 @@ class Repository:
     def git(self, *arguments: str, may_fail: bool = False) -> str:
         # In a Git hook, GIT_DIR would select another repository.
         environment = {name: value for name, value in os.environ.items() if name not in ("GIT_DIR", "GIT_INDEX_FILE")}
-        command = ["git", "--no-optional-locks", "--literal-pathspecs", "-c", "log.showSignature=false", *arguments]
+        settings = ["-c", "log.showSignature=false", "-c", "core.quotePath=true"]
+        command = ["git", "--no-optional-locks", "--literal-pathspecs", *settings, *arguments]
         try:
             done = subprocess.run(command, cwd=self.top, env=environment, capture_output=True, check=False)
         except OSError as error:
@@ -66,48 +71,92 @@ class Repository:
         """The ID of a file's current content, or "" if the file is deleted."""
         return self.git("hash-object", "--", path).strip() if (self.top / path).is_file() else ""
 
-    def revision(self) -> dict[str, Any]:
-        commit, tree, committed, authorship = self.git("log", "-1", f"--format=%H %T %ct {AUTHORSHIP}").split(" ", 3)
+    def log(self, *arguments: str) -> list[dict[str, Any]]:
+        lines = self.git("log", f"--format=%H,%T,%P,%ct,{AUTHORSHIP}", *arguments, "--").split("\n")[:-1]
+        return [
+            {"commit": commit, "tree": tree, "parent": parents.partition(" ")[0]}
+            | {"committed": int(committed), "authorship": _digest(authorship.strip())}
+            for commit, tree, parents, committed, authorship in (line.split(",", 4) for line in lines)
+        ]
+
+    def history(self, commit: str, known: Iterable[Mapping[str, Any]] = ()) -> list[Mapping[str, Any]]:
+        """Returns the last commits with their changed lines, newest first."""
+        entries = {each["commit"]: each for each in known}
+        return [
+            entries.get(each["commit"])
+            or each | line_changes.recorded(self.git("diff-tree", *PATCH, each["parent"], each["commit"]))
+            for each in self.log("--first-parent", f"-{RECORDED_COMMITS}", commit)
+            if each["parent"]
+        ]
+
+    def revision(self, known: Iterable[Mapping[str, Any]] = ()) -> dict[str, Any]:
         status = self.git("status", "--porcelain", "-z", "--untracked-files=all", "--no-renames", "--", *self.sources)
         paths = [Path(entry[3:]) for entry in status.split("\0") if entry]
         read = [str(path) for path in paths if path.suffix in SUFFIXES and path.name[0] != "." and path.name[-1] != "~"]
+        patches = {path: self.git("diff-index", *PATCH, "HEAD", "--", path) for path in read[:10]}
         return {
-            "commit": commit,
-            "tree": tree,
-            "committed": int(committed),
-            "authorship": _digest(authorship.strip()),
+            **self.log("-1", "HEAD")[0],
+            "history": self.history("HEAD", known),
             "changes": {path: self.blob(path) for path in read},
+            "edits": {path: line_changes.recorded(patch) for path, patch in patches.items() if patch},
             "checkout": _digest([socket.gethostname(), str(self.top)]),
         }
 
-    def has_commit(self, applied: Mapping[str, Any]) -> bool:
-        """Also true if the commit was rebased or squashed into this branch."""
-        if self.git("merge-base", applied["commit"], "HEAD", may_fail=True).strip() == applied["commit"]:
-            return True
-        for line in self.git("log", f"--format=%T %ct {AUTHORSHIP}").split("\n")[:-1]:
-            tree, committed, authorship = line.split(" ", 2)
-            same = tree == applied["tree"] or _digest(authorship.strip()) == applied["authorship"]
-            # An older commit with the same tree precedes a change that the applied commit has reverted.
-            if same and int(committed) > applied["committed"]:
-                return True
-        return self.resolve("HEAD^{tree}") == str(applied["tree"])
+    def has_ancestor(self, commit: str) -> bool:
+        return self.git("merge-base", commit, "HEAD", may_fail=True).strip() == commit
 
-    def has_change(self, path: str, blob: str, since: str) -> bool:
-        """Whether the file has that content, or had it in a commit after `since`."""
+    def has_lines(self, applied: Mapping[str, Any], *edits: Mapping[str, Any]) -> bool:
+        """Returns whether the checkout or one of its commits has the changes of all applied commits, and the edits."""
+        base, missing = applied["commit"], list(edits)
+        history = iter(applied.get("history") or (self.history(base) if self.resolve(f"{base}^0") else []))
+        while not self.has_ancestor(base):
+            if (entry := next(history, None)) is None:
+                return False
+            base, missing = entry["parent"], [entry, *missing]
+        commits = self.log("--topo-order", f"{base}..HEAD")
+        copied = {each["authorship"]: each["committed"] for each in reversed(commits)}
+        others = [each for each in missing if copied.get(each.get("authorship"), 0) <= each.get("committed", 0)]
+        # A commit before the newest copy would hide a picked change that the applied commits have reverted.
+        authorships = {each.get("authorship") for each in missing}
+        newest = next((number for number, each in enumerate(commits) if each["authorship"] in authorships), None)
+        later = [
+            each["commit"]
+            for number, each in enumerate(commits[: None if newest is None else newest + 1])
+            if number == 0 or each["committed"] > applied["committed"]
+        ]
+        for command in [("diff-index", base), *(("diff-tree", base, commit) for commit in reversed(later))]:
+            own = line_changes.of_patch(self.git(command[0], *PATCH, *command[1:], "--"))
+            # After a conflict, a copied commit adds other lines. It must still remove what the original has removed.
+            resolved = line_changes.total(missing)[1] <= own[1] and line_changes.contains(own, others)
+            if resolved or line_changes.contains(own, missing):
+                return True
+        return False
+
+    def has_commit(self, applied: Mapping[str, Any]) -> bool:
+        """Returns whether this branch has the applied commit and all earlier ones, even if rebased or squashed."""
+        if self.has_ancestor(applied["commit"]) or self.resolve("HEAD^{tree}") == applied["tree"]:
+            return True
+        # An older commit with the same tree precedes a change that the applied commit has reverted.
+        trees = {each["tree"] for each in self.log("HEAD") if each["committed"] > applied["committed"]}
+        return applied["tree"] in trees or self.has_lines(applied)
+
+    def has_change(self, path: str, applied: Mapping[str, Any]) -> bool:
+        """Returns whether a file has its applied, uncommitted change, or had it in a later commit."""
+        blob, since, edit = applied["changes"][path], applied["commit"], applied.get("edits", {}).get(path)
         if self.blob(path) == blob:
             return True
         commits = self.git("log", "--format=%H", f"{since}..HEAD" if self.resolve(f"{since}^0") else "HEAD", "--", path)
-        return any(self.resolve(f"{commit}:{path}") == blob for commit in commits.split())
+        if any(self.resolve(f"{commit}:{path}") == blob for commit in commits.split()):
+            return True
+        return bool(edit) and self.has_lines(applied, edit)
 
     def lacks(self, applied: Mapping[str, Any], own: Mapping[str, Any]) -> str:
-        """What this inventory lacks of the applied revision and how to get it, or ""."""
+        """Returns what this inventory lacks of the applied revision and how to get it, or ""."""
         if not self.has_commit(applied):
             shallow = self.git("rev-parse", "--is-shallow-repository").strip() == "true"
             remedy = "This clone is shallow, so run git fetch --unshallow" if shallow else "Pull or merge that commit"
             return f"the commit {applied['commit'][:12]}. {remedy}"
-        paths = [
-            path for path, blob in applied["changes"].items() if not self.has_change(path, blob, applied["commit"])
-        ]
+        paths = [path for path in applied["changes"] if not self.has_change(path, applied)]
         remedy = "Have that operator commit and push them, and pull"
         if own["checkout"] == applied["checkout"]:  # the operator may edit those files further, but not reset them
             paths = [path for path in paths if self.blob(path) == self.resolve(f"{applied['commit']}:{path}")]
@@ -124,11 +173,11 @@ class Repository:
 def compare(
     sources: Iterable[str], applied: Mapping[str, Any], started: float = math.inf
 ) -> tuple[dict[str, Any], str]:
-    """The inventory's revision, which is empty outside Git, and what the inventory lacks of the applied revision."""
+    """Returns the inventory's revision, which is empty outside Git, and what the inventory lacks of the applied revision."""
     repository, known = Repository.of(sources), bool(applied.get("commit"))
     if repository is None:
         lacking = f"a Git history with the commit {applied.get('commit', '')[:12]}. Run the playbook in a clone"
         return {}, lacking if known else ""
     repository.require_unchanged(started)
-    own = repository.revision()
+    own = repository.revision(applied.get("history", []))
     return own, repository.lacks(applied, own) if known else ""

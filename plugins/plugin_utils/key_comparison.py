@@ -48,6 +48,19 @@ class Comparison:
             f"{path} is missing, and these hosts could not be checked for that key: {errors}. Fix the access to them."
         )
 
+    def other_platform(self, own: str, previous: str) -> str:
+        """Returns the error, or "", for hosts of another platform. A copied inventory has the keys of those hosts too."""
+        found = {name: host.get("platform") or host.get("label") for name, host in self.hosts.items()}
+        others = {name: platform for name, platform in found.items() if platform and platform not in (own, previous)}
+        if not own or not others:
+            return ""
+        platform = min(others.values())
+        return (
+            f"Nothing was changed. platform_name is {own}, but these hosts belong to the platform {platform}: "
+            f"{', '.join(name for name in others if others[name] == platform)}. Correct the hosts' addresses. Only to rename "
+            f"that platform, or to reuse hosts that have left it, run site with -e platform_previous_name={platform}."
+        )
+
     def accepts_ca(self, directory: Path, passphrase: str, consent: str, installing: bool) -> bool:
         cause, names = ca_comparison.difference(directory, passphrase, self.hosts)
         code = ca_comparison.consent_code(self.hosts[name] for name in names)

@@ -53,6 +53,11 @@ def _machine() -> str:
     return f"{boot} {os.readlink('/proc/self/ns/pid')} {os.getuid()}"
 
 
+def _uptime() -> float:
+    """Returns a time that, unlike time.monotonic(), also advances while the controller is suspended."""
+    return time.clock_gettime(time.CLOCK_BOOTTIME)
+
+
 def operator() -> str:
     try:
         user = os.environ.get("SUDO_USER") or pwd.getpwuid(os.getuid()).pw_name
@@ -78,7 +83,7 @@ def this_run(recovery: bool, playbook: str) -> Holder:
 
 def start_time(run: Holder) -> float:
     """In seconds since the epoch, and a little late, because the kernel rounds the value down."""
-    return time.time() - time.clock_gettime(time.CLOCK_BOOTTIME) + int(run["started"]) / os.sysconf("SC_CLK_TCK") + 0.1
+    return time.time() - _uptime() + int(run["started"]) / os.sysconf("SC_CLK_TCK") + 0.1
 
 
 def describe(holder: Holder) -> str:
@@ -119,37 +124,46 @@ class Lock:
         with contextlib.suppress(HostError):
             self.execute(shlex.join(["rm", "-f", f"{self.directory}/{self.run['id']}"]))
 
-    def keep_in_background(self) -> None:
-        """Ansible has no hook at the end of a failed or killed run, so a detached process watches ansible-playbook."""
+    def keep_in_background(self, successor: Callable[[], str]) -> None:
+        """Starts a process that renews the lock until ansible-playbook exits, because Ansible has no hook at a run's end.
+
+        `successor` names the operator of a later run, if there was one. Its lock may be gone already.
+        """
         if child := os.fork():
             os.waitpid(child, 0)
             return
         try:
             if not os.fork():
                 _detach()
-                self._keep()
+                self._keep(successor)
                 os.killpg(0, signal.SIGKILL)  # includes an SSH client that hangs on a frozen host
         finally:
             os._exit(0)
 
-    def _keep(self) -> None:
-        renewed = time.monotonic()
+    def _keep(self, successor: Callable[[], str]) -> None:
+        awake = _uptime()
+        next_renewal = awake + RENEW_SECONDS
         while not has_exited(self.run):
             time.sleep(0.2)
-            if time.monotonic() - renewed >= RENEW_SECONDS:
-                renewed = time.monotonic()
+            previous, awake = awake, _uptime()
+            if awake - previous > EXPIRY_SECONDS:  # without a query, because the run has resumed too
+                self._stop_run("the lock expired while this controller was suspended. Pull, and repeat the command")
+            elif awake >= next_renewal:
+                next_renewal = awake + 2  # after a failure, because the run goes on as soon as the host responds
                 with _limited():  # the host may be rebooting
-                    for other in self.renew():
-                        if other["renewals"]:
-                            self._stop_run(other)
+                    if name := successor():
+                        self._stop_run(f"{name} has started a later run. Pull, and repeat the command")
+                    elif others := [other for other in self.renew() if other["renewals"]]:
+                        self._stop_run(describe(others[0]))
+                    next_renewal = awake + RENEW_SECONDS
         with _limited():
             self.release()
 
-    def _stop_run(self, other: Holder) -> None:
+    def _stop_run(self, reason: str) -> None:
         if has_exited(self.run):
             return
         with contextlib.suppress(OSError), open(f"/proc/{self.run['pid']}/fd/2", "a", encoding="utf-8") as errors:
-            errors.write(f"[ERROR]: This run stops, because it has lost the platform's lock: {describe(other)}.\n")
+            errors.write(f"[ERROR]: This run stops, because it has lost the platform's lock: {reason}.\n")
         os.kill(self.run["pid"], signal.SIGTERM)
 
 

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import hashlib
 import os
+import re
 import shutil
 import tempfile
 import time
 from pathlib import Path
 from typing import Any
+from urllib.parse import quote, unquote
 
-from .restic import Problem, Repository, Settings, owns
+from .restic import Problem, Repository, Settings, Snapshot, owns
 from .stores import stamp
 
 #: The marker is part of the state directory, so a restored directory may upload again and a new one may not.
@@ -30,6 +32,7 @@ GITIGNORE = """\
 .lock
 *.partial
 """
+NAME = re.compile(r"""^ *platform_name *[:=] *["']?([\w.-]+)""", re.MULTILINE)
 #: Playbooks create these files again. A clone lacks them, and must not upload a new snapshot for that reason.
 NOT_IN_CLONES = shutil.ignore_patterns("builds", "api-key", "local", ".lock", "*-report.md", "*-trail.jsonl", "*.html")
 
@@ -84,6 +87,44 @@ def digest(directory: Path) -> str:
     return total.hexdigest()
 
 
+def platform_name(repository: Repository, snapshot: Snapshot) -> str:
+    """Returns the name of a snapshot's platform, or "". A snapshot of the release 0.3.0 has it only in its inventory."""
+    if "platform" in snapshot.tags:
+        return unquote(snapshot.tags["platform"])
+    with tempfile.TemporaryDirectory() as scratch:
+        repository.restore(snapshot, Path(scratch))
+        files = [path for path in Path(scratch).glob("inventory*/**/*") if path.is_file()]
+        names = {name for path in files for name in NAME.findall(path.read_text("utf-8", "replace"))}
+    return names.pop() if len(names) == 1 else ""
+
+
+def guard_state(settings: Settings, repository: Repository, snapshot: Snapshot) -> dict[str, Any]:
+    """Returns the platform's ID and its keys' counters, as the module run_guard has them. Fails for another platform."""
+    own = settings["platform_name"]
+    if own and (name := platform_name(repository, snapshot)) not in ("", own, settings["previous_name"]):
+        raise Problem(
+            f"platform_name is {own}, but {repository.url} belongs to the platform {name}. Set another "
+            f"platform_backup_bucket. Only to rename that platform, run site with -e platform_previous_name={name}."
+        )
+    keys = {key: int(count) for key, count in re.findall(r"([\w-]+):(\d+)", snapshot.tags.get("keys", ""))}
+    return {"id": snapshot.tags.get("id", ""), "keys": keys}
+
+
+def ownership(settings: Settings, repository: Repository, snapshots: list[Snapshot]) -> dict[str, str]:
+    """Returns the tags that identify this platform. A copied inventory has the marker, but its hosts have another ID."""
+    last = guard_state(settings, repository, snapshots[-1]) if snapshots else {"id": "", "keys": {}}
+    own = settings["guard"] or last
+    if last["id"] not in ("", own["id"]) and not {"controller", "consul"} & set(settings["take_over"]):
+        raise Problem(
+            f"Nothing was uploaded, because {repository.url} belongs to other hosts. For a new platform, set another "
+            "platform_backup_bucket. If these hosts replace those, run the playbook restore_from_bucket with "
+            "-e restore_component=all. To let the old backups expire instead, add -e offsite_take_over=controller."
+        )
+    keys = "+".join(f"{key}:{count}" for key, count in sorted(own["keys"].items()))
+    tags = {"platform": quote(settings["platform_name"]), "id": own["id"], "keys": keys}
+    return {name: value for name, value in tags.items() if value}
+
+
 def upload(settings: Settings) -> dict[str, Any]:
     repository, state = Repository(settings, "controller"), Path(settings["state_directory"])
     state.mkdir(mode=0o700, parents=True, exist_ok=True)
@@ -96,13 +137,15 @@ def upload(settings: Settings) -> dict[str, Any]:
         )
     with tempfile.TemporaryDirectory() as scratch:
         collect(settings, Path(scratch))
-        content, snapshots = digest(Path(scratch)), repository.snapshots()
-        if snapshots and snapshots[-1].tags["content"] == content:
-            return {"changed": False, "backup": snapshots[-1].backup}
-        now = int(time.time())
-        tags = {"backup": f"controller-{stamp(now)}", "content": content, "data_time": now}
+        snapshots = repository.snapshots()
+        tags = {"content": digest(Path(scratch)), **ownership(settings, repository, snapshots)}
+        last = snapshots[-1].tags if snapshots else {}
+        if tags.items() <= last.items():
+            return {"changed": False, "backup": last["backup"]}
+        now, number = int(time.time()), int(last.get("number", 0)) + 1
+        tags |= {"backup": f"controller-{stamp(now)}", "data_time": str(now), "number": str(number)}
         repository.save(Path(scratch), sorted(os.listdir(scratch)), tags)
-    repository.expire()
+    repository.expire(f"--keep-tag=number={number}")
     return {"changed": True, "backup": tags["backup"]}
 
 
@@ -135,8 +178,11 @@ def drill(settings: Settings) -> dict[str, Any]:
 
 def fetch(settings: Settings, target: Path, only_state: bool) -> dict[str, Any]:
     repository = Repository(settings, "controller")
-    if only_state and (target / MARKER).exists() and owns(target / MARKER, repository.identity()):
-        return {"changed": False}
+    identity = repository.identity() if only_state else ""
+    snapshots = repository.snapshots() if identity else []
+    state = guard_state(settings, repository, snapshots[-1]) if snapshots else {}
+    if owns(target / MARKER, identity):
+        return {"changed": False, "state": state}
     if target.exists() and any(target.iterdir()):
         raise Problem(f"Nothing was restored, because {target} is not empty. Move the directory out of the way.")
     target.parent.mkdir(parents=True, exist_ok=True)
@@ -150,4 +196,4 @@ def fetch(settings: Settings, target: Path, only_state: bool) -> dict[str, Any]:
             (source / ".gitignore").write_text(GITIGNORE)
         source.chmod(0o700)
         os.replace(source, target)
-    return {"changed": True, "backup": backup}
+    return {"changed": True, "backup": backup, "state": state}

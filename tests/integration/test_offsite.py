@@ -17,6 +17,8 @@ import pytest
 import yaml
 
 from lab import seaweedfs
+from programs.sutazai_offsite import controller
+from programs.sutazai_offsite.restic import Problem, Repository
 from tests.integration import consul_server
 from tests.integration.modules import ROOT, run_ansible
 from tests.integration.offsite_hosts import KEY_ID, SECRET_KEY, Bucket, Host, bucket_server, take_backup
@@ -261,3 +263,30 @@ def test_the_controller_is_restored_with_the_vault_password_alone(bucket: Bucket
     play("restore_inventory", "-e", json.dumps({**given, "restore_directory": str(tmp_path / "second")}))
     again = play("parts/offsite/controller", f"-i{tmp_path}/second/inventory")
     assert again.returncode == 0 and "changed=0" in again.stdout, again.stdout + again.stderr
+
+
+def test_a_copied_inventory_or_a_wrong_clock_cannot_replace_the_controllers_backup(
+    bucket: Bucket, tmp_path: Path
+) -> None:
+    def upload(name: str, hosts: str, **more: object) -> dict:
+        return controller.upload({**settings, "platform_name": name, "guard": {"id": hosts, "keys": {"a1": 2}}, **more})
+
+    (inventory := tmp_path / "inventory").mkdir()
+    (inventory / "all.yml").write_text("platform_name: prod\n")
+    settings = Host(bucket, "redis", "copied").settings | {"take_over": [], "previous_name": "", "paths": []}
+    settings |= {"state_directory": str(tmp_path / "state"), "inventories": [str(inventory)]}
+    (tmp_path / "state").mkdir()
+    repository = Repository(settings, "controller")
+    repository.claim(tmp_path / "state" / controller.MARKER, False)
+    bucket.hasten("copied/controller", settings["password"])
+    old_tags = {"backup": "of the release 0.3.0", "content": "", "data_time": 0}
+    repository.save(tmp_path, ["inventory"], old_tags, "--time=2099-01-01 00:00:00")
+    for _newest in ("without a name", "with a name"):
+        with pytest.raises(Problem, match="belongs to the platform prod"):
+            upload("staging", "new", take_over=["controller"])
+        upload("prod", "first")
+    with pytest.raises(Problem, match="belongs to other hosts"):
+        upload("prod", "new")
+    fetched = controller.fetch({**settings, "platform_name": "prod"}, tmp_path / "rebuilt", only_state=True)
+    assert fetched["state"] == {"id": "first", "keys": {"a1": 2}} and fetched["backup"].startswith("controller-")
+    assert upload("renamed", "new", take_over=["controller"], previous_name="prod")["changed"]

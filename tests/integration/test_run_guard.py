@@ -6,18 +6,22 @@ import contextlib
 import json
 import os
 import re
+import shutil
 import signal
 import subprocess
 import sys
+import time
 from pathlib import Path
 
 import pytest
 import yaml
+from ansible_collections.sutazai.platform.plugins.plugin_utils import run_lock
 
 from tests.integration.modules import ROOT, run_ansible
 from tests.integration.waiting import eventually
 
 GUARD = {"ansible.builtin.include_tasks": str(ROOT / "playbooks/parts/tasks/guard.yml")}
+RECOVERY = '-e{"__guard_recovery": true}'
 # Notes the run's name, and goes on until the file `hold` is deleted.
 CHANGE = (
     "echo {{ name_of_run }} >> {{ root }}/changes; while [ -e {{ root }}/hold-{{ name_of_run }} ]; do sleep 0.1; done"
@@ -33,7 +37,9 @@ class Team:
         variables = {"ansible_connection": "local", "root": str(root), "change": CHANGE}
         variables["__guard_root"] = "{{ root }}/hosts/{{ item }}"
         (root / "ann/prod").mkdir(parents=True)
+        variables["gateway_routes"] = {"consumers": [{"name": "first", "keys": ["{{ keys }}"]}]}
         hosts = {"consul_servers": {"hosts": dict.fromkeys("abc"), "vars": variables}}
+        hosts["gateways"] = {"hosts": {"a": None}}
         (root / "ann/prod/hosts.yml").write_text(yaml.safe_dump(hosts))
         self.git("ann", "init", "--initial-branch=main")
         self.commit("ann")
@@ -107,13 +113,29 @@ def test_an_old_commit_is_refused_unless_the_operator_rolls_back(team: Team) -> 
     assert not team.run("ann")
     code = re.findall(r"older than .* lacks the commit .* platform_rollback=([\w-]+)", team.run("bob"))[0]
     assert not team.run("bob", "--check") and "could restore revoked keys" in team.output
-    assert not team.run("bob", '-e{"__guard_recovery": true}') and "could restore revoked keys" in team.output
+    assert not team.run("bob", RECOVERY) and "could restore revoked keys" in team.output
     assert not team.run("bob", f"-eplatform_rollback={code}")
     assert not team.run("bob")
     team.commit("ann", "newer")
     assert not team.run("ann")
-    assert team.run("bob", f"-eplatform_rollback={code}")
+    assert "older than" in team.run("bob", f"-eplatform_rollback={code}")
     eventually(lambda: not team.locks())
+
+
+def test_a_revoked_key_returns_only_with_consent(team: Team) -> None:
+    assert not team.run("ann")
+    team.commit("ann", "new")
+    assert not team.run("ann")
+    team.git("ann", "revert", "--no-edit", "HEAD")
+    shutil.rmtree(team.root / "hosts/a")  # a new machine
+    assert "restore revoked keys: a key of the consumer first" in team.run("bob", RECOVERY)
+    assert "because it has no consumers" in team.run("ann", '-e{"gateway_routes": {}}')
+    (option,) = set(re.findall(r"platform_restore_keys=[\w-]+", team.run("ann")))
+    assert not team.run("ann", f"-e{option}")
+    team.commit("ann", "newer")
+    assert not team.run("ann")
+    team.commit("ann", "leaked")
+    assert "restore revoked keys" in team.run("ann", f"-e{option}")
 
 
 def test_a_backup_from_a_branch_blocks_no_other_clone(team: Team) -> None:
@@ -160,10 +182,41 @@ def test_a_run_that_loses_its_lock_stops(team: Team, recovery: bool) -> None:
     assert "has lost the platform's lock" in (team.root / "ann.log").read_text()
 
 
-def test_a_second_recovery_is_refused(team: Team) -> None:
-    with team.running("ann", '-e{"__guard_recovery": true}'):
+@pytest.mark.parametrize("cause", ["has started a later run", "was suspended"])
+def test_a_suspended_run_stops_although_the_lock_is_free(team: Team, cause: str) -> None:
+    with team.running("ann") as ann:
         eventually(team.changes, seconds=120)
-        assert "is locked" in team.run("bob", '-e{"__guard_recovery": true}')
+        found = subprocess.check_output(["pgrep", "--full", "--", f"-i{team.root}/ann/prod"], text=True).split()
+        subprocess.run(["sh", "-c", 'kill -STOP "$@"', "sh", *found], check=True)
+        try:
+            if cause == "was suspended":
+                time.sleep(run_lock.EXPIRY_SECONDS + 1)
+            else:  # the clock of a paused virtual machine stops too
+                for path in team.locks():
+                    path.unlink()
+                assert not team.run("bob")
+        finally:
+            subprocess.run(["sh", "-c", 'kill -CONT "$@"', "sh", *found], check=True)
+        assert ann.wait(120)
+    assert re.search("lost the platform's lock: .*(later run|suspended)", (team.root / "ann.log").read_text())
+
+
+def test_a_second_recovery_is_refused(team: Team) -> None:
+    with team.running("ann", RECOVERY):
+        eventually(team.changes, seconds=120)
+        assert "is locked" in team.run("bob", RECOVERY, '-e{"__guard_defer": true}')
+
+
+def test_a_recovery_that_is_not_accepted_yet_stops_no_run(team: Team) -> None:
+    with team.running("ann") as ann:
+        eventually(team.changes, seconds=120)
+        before = {path.name for path in team.locks()}, (team.root / "hosts/a/var/lib/sutazai-guard").read_text()
+        assert not team.run("bob", RECOVERY, '-e{"__guard_defer": true}')
+        assert before == (
+            {path.name for path in team.locks()},
+            (team.root / "hosts/a/var/lib/sutazai-guard").read_text(),
+        )
+    assert ann.returncode == 0
 
 
 def test_a_run_may_start_another_run(team: Team) -> None:

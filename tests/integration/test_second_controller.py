@@ -14,7 +14,7 @@ from ansible_collections.sutazai.platform.plugins.filter.key_fingerprint import 
 from ansible_collections.sutazai.platform.plugins.plugin_utils.key_comparison import password_digest
 
 from tests.integration.modules import ROOT, run_ansible
-from tests.integration.noting_roles import Platform
+from tests.integration.noting_roles import STAND_IN, Platform
 
 DOWN = """
 from ansible.errors import AnsibleConnectionFailure
@@ -22,6 +22,14 @@ from ansible.plugins.connection.local import DOCUMENTATION, Connection as Local
 class Connection(Local):
     def exec_command(self, *arguments, **options):
         raise AnsibleConnectionFailure("the host is down")
+"""
+UNINSTALL = """
+import os
+from ansible.module_utils.basic import AnsibleModule
+module = AnsibleModule({name: {"type": "raw"} for name in ("roles", "delete_data", "only_stop")}, supports_check_mode=True)
+if not (module.check_mode or module.params["only_stop"]):
+    print("uninstall", file=open(os.environ["LOG"], "a"), flush=True)
+module.exit_json(units=[], packages=[], data=["/var/lib/postgresql"], deletes_data=False)
 """
 COMPARISON = "TASK [sutazai.platform.pki : Fail if the controller lacks"
 
@@ -70,6 +78,24 @@ def rejected(platform: Platform, playbook: str, *options: str) -> str:
 )
 def test_a_controller_without_the_ca_changes_nothing(platform: Platform, playbook: str, option: str) -> None:
     rejected(platform, playbook, option)
+
+
+def test_a_copied_inventory_changes_and_uninstalls_no_host_of_the_original(platform: Platform) -> None:
+    def run(playbook: str, name: str, host: str = "installed", **more: str) -> str:
+        platform.playbook = platform.playbook.with_stem(playbook)
+        done = platform.run(None, f"--limit={host}", platform_name=name, uninstall_confirm=name, **more)
+        return " ".join(done.stdout.split()) if done.returncode and not platform.noted() else str(platform.noted())
+
+    shutil.copytree(platform.directory / "first", platform.directory / "second")
+    platform.write("roles/pki/tasks/certificate.yml", [])
+    platform.write("plugins/modules/uninstall.py", UNINSTALL)
+    platform.write("plugins/action/uninstall.py", STAND_IN)
+    (platform.directory / "installed/platform").write_text("prod")
+    for playbook in ("base", "uninstall"):
+        assert "belong to the platform prod: installed" in run(playbook, "staging")
+    assert "new has no record of the platform prod" in run("uninstall", "prod", "installed,new")
+    assert run("uninstall", "prod") == "['uninstall']"
+    assert "pki/tasks/configure" in run("base", "staging", platform_previous_name="prod")
 
 
 def test_the_role_replaces_a_lost_ca_only_with_consent(platform: Platform) -> None:

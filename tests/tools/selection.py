@@ -42,6 +42,7 @@ TABLE = (
         rotate_secrets:former_tokens_stay rotate_secrets:broker_keeps offsite:expiry_keeps
         migration_vectors:fence_on_another_server migration:one_operator migration:changed_inputs
         application_backups:missing_mount application_backups:both_credentials run_guard:simultaneous run_guard:old_commit
+        run_guard:revoked_key
         """,
     ),
     (

@@ -26,6 +26,11 @@
           run the playbook restore_from_bucket with -e restore_component=applications -e restore_accept_data_loss=true.
         quiet: true
 
+    - name: Take the lock of any other run
+      ansible.builtin.include_tasks: ../tasks/guard.yml
+      vars: {__guard_recovery: true}
+      when: __guard_held is defined and not __guard_held.results | selectattr('held', 'defined') | list
+
     - name: Restore each application
       ansible.builtin.include_role:
         name: sutazai.platform.application_backups

@@ -17,7 +17,9 @@
 
     - name: Print the recovery plan
       sutazai.platform.display_text:
-        lines: "{{ ['An earlier run restored the quorums. The installation continues.'] if __recover_plan.resumed else __recover_plan.report }}"
+        lines: >-
+          {{ (['An earlier run restored the quorums. The installation continues.'] if __recover_plan.resumed else __recover_plan.report)
+             + __older_inventory | default([]) }}
 
     - name: Fail unless the new machines are up and the plan is confirmed
       ansible.builtin.assert:

@@ -12,6 +12,7 @@
     - name: Request the platform's lock
       sutazai.platform.run_guard:
         step: request
+        defer: "{{ __guard_defer | default(false) }}"
         take_lock: "{{ platform_take_lock | default('') }}"
         wait_seconds: "{{ platform_lock_wait_seconds | default(0) }}"
       delegate_to: "{{ item }}"
@@ -24,6 +25,8 @@
         step: hold
         requests: "{{ __guard_requests.results }}"
         rollback: "{{ platform_rollback | default('') }}"
+        restore_keys: "{{ platform_restore_keys | default('') }}"
+        inherited: "{{ __guard_inherited | default({}) }}"
         record: "{{ __guard_record | default(true) }}"
         last: "{{ ansible_loop.last }}"
       delegate_to: "{{ item }}"
@@ -31,7 +34,7 @@
       loop_control: {extended: true}
       register: __guard_held
 
-    - name: Fail if another run has the lock or the inventory is older
+    - name: Fail if another run has the lock or the inventory is outdated
       ansible.builtin.fail:
         msg: "Nothing was changed. {{ __guard_refusals | first }}"
       when: __guard_refusals | length > 0

@@ -15,3 +15,8 @@ def is_key(value: object) -> bool:
 
 def key_fingerprint(key: str) -> str:
     return hmac.digest(key.encode(), b"fingerprint", "sha256").hex()
+
+
+def served_fingerprint(digest: str) -> str:
+    """Returns the name of a consumer's key, from the start of its SHA-256. The digest itself is a secret."""
+    return key_fingerprint(digest[:16])[:12]

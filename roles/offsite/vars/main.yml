@@ -70,6 +70,9 @@ __offsite_controller_password: "{{ offsite_controller_password | string or looku
 __offsite_controller_settings:
   password: "{{ __offsite_controller_password }}"
   stores: {}
+  platform_name: "{{ platform_name | default('') | string }}"
+  previous_name: "{{ platform_previous_name | default('') | string }}"
+  guard: "{{ __guard_held.results | default([]) | selectattr('state', 'defined') | map(attribute='state') | first | default({}) }}"
   state_directory: "{{ offsite_state_directory | expanduser | realpath }}"
   inventories: "{{ __offsite_inventories }}"
   paths: >-

@@ -94,6 +94,7 @@ __pki_request_checks:
 
 __pki_files:
   - {path: "{{ pki_directory }}", state: directory, mode: "0755"}
+  - {path: "{{ pki_directory }}/platform", content: "{{ platform_name | default('') }}"}
   - {path: "{{ pki_directory }}/reload.d", state: directory, mode: "0755"}
   - path: "{{ pki_directory }}/reload.d/00-system-trust"
     content: "{{ lookup('sutazai.platform.template', 'system-trust.sh.j2') }}"

@@ -85,11 +85,40 @@ def test_a_rebased_commit_counts_but_not_its_version_before_an_amendment(first: 
     assert third.lacks(second.applied())
 
 
+@pytest.mark.parametrize("earlier", [["revoked"], ["moved\nleaked\n", "leaked\nmoved\n"]], ids=["edit", "move"])
+def test_a_picked_commit_does_not_stand_for_the_earlier_ones(first: Clone, earlier: list[str]) -> None:
+    for text in earlier[:-1]:
+        first.commit(text)
+    second = first.clone("second")
+    first.commit(earlier[-1])
+    first.commit("more replicas", "prod/other.yml")
+    second.git("fetch")
+    second.git("cherry-pick", "origin/main")
+    assert second.lacks(first.applied())
+    assert second.lacks({**first.applied(), "history": []})  # as the release 0.3.0 has recorded it
+
+
+def test_a_rebased_commit_counts_after_a_conflict_unless_it_keeps_a_removed_line(first: Clone) -> None:
+    first.commit("leaked\nold\n")
+    second = first.clone("second")
+    first.commit("leaked\nnew\n")
+    second.commit("old, without the key\n")
+    applied, original = second.applied(), "-CORIG_HEAD"
+    second.git("fetch")
+    for resolution, lacking in (("leaked\nnew, without the key\n", True), ("new, without the key\n", False)):
+        second.git("reset", "--hard", "origin/main")
+        second.write(resolution)
+        second.git("commit", "--all", original)
+        assert bool(second.lacks(applied)) == lacking
+
+
 def test_a_squashed_branch_counts(first: Clone) -> None:
     first.git("checkout", "-b", "change")
     first.commit("revoked")
     applied = first.applied()
+    first.commit("after the review", "prod/other.yml")
     first.git("checkout", "main")
+    first.commit("a colleague's change", "README")
     first.git("merge", "--squash", "change")
     first.git("commit", "-m", "squashed")
     first.commit("later")
@@ -109,6 +138,17 @@ def test_uncommitted_changes_must_reach_the_other_clones(first: Clone, name: str
     assert not first.lacks(applied)
     second.git("pull")
     assert not second.lacks(applied)
+
+
+def test_an_uncommitted_change_counts_after_it_was_merged_with_another(first: Clone) -> None:
+    first.commit("leaked\n\nold\n")
+    second = first.clone("second")
+    second.write("revoked\n\nold\n")
+    applied = second.applied()
+    first.commit("leaked\n\nnew\n")
+    assert first.lacks(applied)
+    first.commit("revoked\n\nnew\n")
+    assert not first.lacks(applied)
 
 
 def test_a_shallow_clone_and_a_copy_without_git_get_their_own_remedies(first: Clone) -> None:

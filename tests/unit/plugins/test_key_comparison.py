@@ -12,6 +12,7 @@ from ansible.template import Templar, trust_as_template
 from ansible_collections.sutazai.platform.plugins.module_utils.applications import names
 from ansible_collections.sutazai.platform.plugins.module_utils.applications.stores import with_passwords
 from ansible_collections.sutazai.platform.plugins.modules.deployed_keys_info import deployed
+from ansible_collections.sutazai.platform.plugins.plugin_utils import revoked_keys
 from ansible_collections.sutazai.platform.plugins.plugin_utils.key_comparison import Comparison
 from ansible_collections.sutazai.platform.plugins.plugin_utils.stored_keys import APPLICATIONS, IDENTITY
 from cryptography import x509
@@ -141,6 +142,20 @@ def test_a_key_file_is_compared_with_what_the_roles_deploy(tmp_path, role, templ
         assert not comparison.is_unused(tmp_path, file, ["a"], needed=False)
     missing, different = comparison.problems
     assert "is missing" in missing and "differs" in different and file.variable in missing
+
+
+def test_a_key_that_the_last_release_has_deployed_is_remembered_at_its_revocation(tmp_path):
+    def keys(*listed):
+        return revoked_keys.of_hosts([{"gateway_routes": {"consumers": [{"name": "first", "keys": listed}]}}])
+
+    line = next(each for each in (ROLES / "haproxy/templates/haproxy.cfg.j2").open() if "acl by-" in each)
+    given = {"caller": {"name": "first"}, "key": KEY}
+    (tmp_path / "haproxy").mkdir()
+    (tmp_path / "haproxy/haproxy.cfg").write_text(Templar(DataLoader(), given).template(trust_as_template(line)))
+    served = deployed(tmp_path, tmp_path)["served"]
+    counters = revoked_keys.updated({}, keys("new"), [served])
+    assert revoked_keys.refusal(counters, keys("new", KEY), [served, []], "")
+    assert not revoked_keys.refusal(counters, keys(KEY), [served, served], "")  # the run failed before the edge
 
 
 def test_the_first_application_gets_a_key_unless_a_host_that_may_use_one_is_down(tmp_path):
