@@ -22,7 +22,7 @@ RETURN = r"""
 _raw:
   description:
     - One dictionary. C(applications) has the schedule and the parts of each application with backups. C(disabled) lists the other
-      applications, and C(deleted) those with C(delete_data).
+      applications, and C(deleted) those with C(delete_data). C(expire) has each application's C(backup.expire).
     - C(password) encrypts the repositories, and C(login) grants access to them. Both are derived from C(platform_applications_key).
   type: list
   elements: dict
@@ -45,6 +45,7 @@ class LookupModule(applications.LookupModule):
             "applications": saved,
             "disabled": [each["name"] for each in plan if each["name"] not in saved],
             "deleted": [each["name"] for each in plan if each["state"] == "absent" and each["delete_data"]],
+            "expire": {each["name"]: (each["settings"].get("backup") or {}).get("expire", []) for each in plan},
         }
         if plan:
             directory = self.value(known, "platform_state_directory")

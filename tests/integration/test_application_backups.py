@@ -53,7 +53,8 @@ class Shop:
         self.cache = redis.Redis(unix_socket_path=str(root / "shop/redis.sock"), db=3)
         self.times = (f"20260101T{minute // 60:02}{minute % 60:02}00Z" for minute in itertools.count())
         self.swarm = Mock(is_held=False, constraints={}, ready=set())
-        self.swarm.requiring.return_value = self.swarm.labelled.return_value = self.swarm.starting.return_value = set()
+        self.swarm.requiring.return_value = self.swarm.starting.return_value = set()
+        self.swarm.labelled.return_value = {}
         self.swarm.mark.side_effect = lambda value: setattr(self.swarm, "is_held", value != "true")
         self.swarm.hold.side_effect = lambda: self.swarm.mark("restoring")
         self.swarm.resume.side_effect = lambda: self.swarm.mark("true")

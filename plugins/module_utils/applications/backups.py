@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from typing import Any
 
@@ -35,8 +36,11 @@ def problems(application: Application) -> list[str]:
             known = sorted({each for part in _all_parts(application) for each in _selectors(part)})
             if not isinstance(value, list) or any(each not in known for each in value):
                 found.append(f"backup.exclude is {value!r}. Set it to a list with some of [{', '.join(known)}].")
+        elif key == "expire":
+            if not isinstance(value, list) or not all(re.fullmatch(r"\d{8}T\d{6}Z", str(each)) for each in value):
+                found.append(f"backup.expire is {value!r}. Set it to a list of times, such as [20261124T220000Z].")
         elif key not in DEFAULTS:
-            found.append(f"backup.{key} is unknown. Use one of {', '.join(DEFAULTS)}, exclude.")
+            found.append(f"backup.{key} is unknown. Use one of {', '.join(DEFAULTS)}, exclude, expire.")
         elif isinstance(value, bool) or not isinstance(value, int) or not 1 <= value <= MAXIMA[key]:
             found.append(f"backup.{key} is {value!r}. Set it to a whole number from 1 to {MAXIMA[key]}.")
     return found

@@ -13,7 +13,7 @@ from typing import Any
 from ..restic import Problem, Settings
 from . import catalog, saving, upkeep
 from .repositories import Local, Remote
-from .restoring import Restore
+from .restoring import Restore, listing
 from .server import Server
 
 #: A new server first creates its repository.
@@ -39,7 +39,14 @@ def verify(settings: Settings) -> dict[str, Any]:
     return {}
 
 
-COMMANDS = {each.__name__: each for each in (serve, verify, saving.scheduled, upkeep.expire, upkeep.ages)}
+def show(settings: Settings) -> dict[str, Any]:
+    """Returns this repository's backups, also those of applications that no longer have data."""
+    found = {settings["host"]: Local(settings).backups()}
+    names = sorted({each.application for each in found[settings["host"]]})
+    return {"lines": [line for name in names for line in listing(found, name)]}
+
+
+COMMANDS = {each.__name__: each for each in (serve, verify, show, saving.scheduled, upkeep.expire, upkeep.ages)}
 
 
 def step(settings: Settings, name: str, request: Settings) -> dict[str, Any]:
@@ -69,7 +76,7 @@ def main() -> int:
         result = COMMANDS[name](settings) if name in COMMANDS else step(settings, name, json.load(sys.stdin))
     except (Problem, OSError) as problem:
         result = {"problems": [str(problem)]}
-    sys.stdout.write(json.dumps(result) + "\n")
+    sys.stdout.write(json.dumps(result, indent=1 if arguments.command == "show" else None) + "\n")
     return int(bool(result.get("problems")))
 
 

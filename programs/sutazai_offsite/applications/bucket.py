@@ -89,9 +89,9 @@ class Applications(Store):
         # The backups of a deleted application expire by their age.
         known = {*self.own["applications"], *(each.application for each in here)}
         known |= set(self.own["disabled"]) - set(self.own["deleted"])
-        old = []
+        old, released = catalog.unscheduled(there, self.own), self.own.get("expire", {})
         for name, policy in self.own["applications"].items():
-            old += catalog.expired(there, name, max(days, policy["keep_days"]), now)
+            old += catalog.expired(there, name, max(days, policy["keep_days"]), now, released.get(name, ()))
         old += [
             each for each in there if each.application not in known and seconds_of(each.time) < now - days * catalog.DAY
         ]

@@ -20,9 +20,12 @@ INTACT = "intact"
 def listing(found: dict[str, list[catalog.Backup]], application: str) -> list[str]:
     rows: dict[str, list[str]] = {}
     for host, backups in found.items():
+        last = catalog.abandoned(backups, application)
         for each in backups:
             if each.application == application and each.parts:
                 state = f"lacks {', '.join(each.missing)}" if each.missing else "complete"
+                state += ", dated in the future" * each.is_future
+                state += f", kept as the last backup of {', '.join(last[each.time])}" if each.time in last else ""
                 rows.setdefault(f"{each.time}  {each.reason}, {state}", []).append(host)
     return [f"Backups of {application}:", *(f"  {row} on {', '.join(rows[row])}" for row in sorted(rows))]
 
@@ -91,7 +94,8 @@ class Restore(Application):
         if lacking := [name for name in names if name in backup.missing or name not in self.parts]:
             raise Problem(
                 f"The backup {backup.time} or the deployed application lacks {', '.join(lacking)}. "
-                f"To restore the rest, add -e restore_without={','.join([*without, *lacking])}."
+                "Deploy the settings that used this data first. "
+                f"To restore only the rest, add -e restore_without={','.join([*without, *lacking])}."
             )
         return backup, names
 

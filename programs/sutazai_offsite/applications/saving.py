@@ -45,7 +45,8 @@ class Application:
             fcntl.flock(file, fcntl.LOCK_EX)
             yield
 
-    def expected(self, reason: str) -> str:
+    def expected(self, reason: str) -> dict[str, str]:
+        """Returns the tags that only the Swarm's leader adds to its receipt."""
         deployed = swarm.Deployed(self.name)
         if deployed.is_held and reason != catalog.REPLACED:
             raise Problem(f"A restore of {self.name} is running or was interrupted. Finish the restore first.")
@@ -55,7 +56,8 @@ class Application:
                 entries.append(name)
             elif node := deployed.holder(part.options["docker_name"]):
                 entries.append(f"{name}@{node}")
-        return " ".join(entries)
+        losses = deployed.labelled(f"abandoned.sutazai.{self.name}").values()
+        return {"expected": " ".join(entries), "generation": max(losses, default="").partition(" ")[0]}
 
     def export(self, problems: list[str]) -> dict[str, Path | None]:
         """A part that fails does not keep the others from being saved."""
@@ -76,7 +78,7 @@ class Application:
         if (restored := self.work / "restored").exists() and int(restored.stat().st_mtime) > seconds_of(moment):
             raise Problem(f"{self.name} was restored after this backup had started. Run the backup again.")
         node = swarm.this_node(self.settings)
-        receipt = {"expected": self.expected(reason)} if node.is_leader else {}
+        receipt = self.expected(reason) if node.is_leader else {}
         tags = {"application": self.name, "time": moment, "reason": reason, "attempt": uuid.uuid4().hex}
         tags |= {"backup": f"{self.name}-{moment}", "node": node.id}
         problems: list[str] = []

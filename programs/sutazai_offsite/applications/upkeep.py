@@ -32,9 +32,9 @@ def expire(settings: Settings) -> dict[str, Any]:
     repository = Local(settings)
     found = repository.backups()
     publish(settings, found)
-    old = [each for each in found if each.application in settings["deleted"]]
+    old = [each for each in found if each.application in settings["deleted"]] + catalog.unscheduled(found, settings)
     for name, policy in settings["applications"].items():
-        old += catalog.expired(found, name, policy["keep_days"], time.time())
+        old += catalog.expired(found, name, policy["keep_days"], time.time(), settings.get("expire", {}).get(name, ()))
     if old:
         repository.run("forget", "--quiet", *catalog.identifiers(old))
     # An upload that did not fit leaves data that belongs to no snapshot.
@@ -65,6 +65,10 @@ def ages(settings: Settings) -> dict[str, Any]:
     found, oldest, problems = Local(settings).backups(), 0, []
     for name, policy in settings["applications"].items():
         backup = catalog.newest(found, name)
+        if future := [each.time for each in found if each.application == name and each.is_future]:
+            problems.append(
+                f"The backup {future[0]} of {name} is dated in the future. Fix the clocks, and list it in backup.expire."
+            )
         installed = Path(settings["metrics_directory"], f"app-{name}-backup.json")
         age = int(time.time() - (seconds_of(backup.time) if backup else installed.stat().st_mtime))
         oldest = max(oldest, age)

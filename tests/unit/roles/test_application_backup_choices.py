@@ -34,17 +34,19 @@ def test_a_backup_has_all_data_that_is_not_excluded():
     assert backups.parts(shop(False)) == {}
 
 
-@pytest.mark.parametrize("setting", [{"keep_days": 0}, {"interval_hours": 25}, {"exclude": ["local"]}, {"keep": 1}])
+@pytest.mark.parametrize(
+    "setting", [{"keep_days": 0}, {"interval_hours": 25}, {"exclude": ["local"]}, {"keep": 1}, {"expire": ["today"]}]
+)
 def test_an_invalid_setting_is_named(setting):
     (problem,) = backups.problems(shop(setting))
     assert problem.startswith(f"backup.{next(iter(setting))} is ")
 
 
-def saved(day, node="holder", reason="scheduled", hour=0):
+def saved(day, node="holder", reason="scheduled", hour=0, parts="redis volumes/a", generation="", year=1970):
     """A snapshot and its receipt."""
-    time = f"197001{day:02}T{hour:02}0000Z"
+    time = f"{year}01{day:02}T{hour:02}0000Z"
     tags = ["application=shop", f"time={time}", f"reason={reason}", f"attempt={node}", f"node={node}"]
-    receipt = ["saved=redis volumes/a", "uncreated=", "expected=redis volumes/a@holder"]
+    receipt = [f"saved={parts}", "uncreated=", f"expected={parts}@holder", f"generation={generation}"]
     return [{"id": time, "hostname": node, "tags": each} for each in (tags, tags + receipt)]
 
 
@@ -64,6 +66,28 @@ def test_failed_backups_and_a_wrong_clock_make_no_good_backup_expire(restoring):
     found = catalog.backups(json.dumps([*saved(1), *saved(2), *saved(3), *failed, *saved(30), *saved(31)]))
     old = catalog.expired(found, "shop", 1, 20 * catalog.DAY)
     assert [each.time[6:11] for each in old] == ["01T00", "10T01", "10T02", "11T01"]
+
+
+@pytest.mark.parametrize(
+    ("later", "kept"), [({"parts": "redis"}, "volumes/a"), ({"generation": "1"}, "redis, volumes/a")]
+)
+def test_the_last_backup_of_abandoned_data_stays_until_it_is_released(restoring, later, kept):
+    catalog, newer = restoring.catalog, [each for day in (3, 4, 5, 6) for each in saved(day, **later)]
+    found = catalog.backups(json.dumps([*saved(1), *saved(2), *newer]))
+    assert catalog.expired(found, "shop", 1, 20 * catalog.DAY) == [found[0], *found[2:4]]
+    assert f"kept as the last backup of {kept} on a" in restoring.listing({"a": found}, "shop")[2]
+    assert catalog.expired(found, "shop", 1, 20 * catalog.DAY, [found[1].time]) == found[:4]
+    assert catalog.unscheduled(found, {"applications": {}, "expire": {"shop": [found[1].time]}}) == [found[1]]
+
+
+def test_a_backup_from_the_future_is_reported_and_needs_its_exact_time(restoring):
+    catalog = restoring.catalog
+    right, future = found = catalog.backups(json.dumps([*saved(1), *saved(1, year=2999)]))
+    assert [catalog.newest(found, "shop", until) for until in ("", "3000", future.time)] == [right, right, future]
+    assert "dated in the future" in restoring.listing({"a": found}, "shop")[2]
+    assert catalog.unscheduled(found, {"applications": ["shop"], "expire": {"shop": [right.time, future.time]}}) == [
+        future
+    ]
 
 
 def test_a_volume_moves_only_from_a_node_that_is_down(restoring, monkeypatch):
