@@ -73,7 +73,7 @@ def compare(engine: Engine, given: Json) -> bool:
         raise ServiceError(" ".join([*unlisted, "Under another name, an application starts without its data."]))
     running = [name for name in listed if any(prepared.label(name) in each for each in labels.values())]
     new = [name for name in listed if name not in running and listed[name]["state"] == "present"]
-    losses = {}
+    losses: data.Losses = {}
     for name in running:
         wanted, specs = listed[name], application.services_of(name, services).values()
         before = [data.deployed(name, each["Spec"]) for each in specs]

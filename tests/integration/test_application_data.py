@@ -100,12 +100,17 @@ def inventory(edit):
     login = {"POSTGRES_USER": edit["user"], "POSTGRES_PASSWORD": "pw", "POSTGRES_DB": edit["database"]}
     services = {
         edit["api"]: api,
-        db: {"image": edit["postgres"], "environment": login, "volumes": ["rows:/var/lib/postgresql/data"]},
+        db: {
+            "image": edit["postgres"],
+            "environment": login,
+            "healthcheck": {"test": "true"},
+            "volumes": ["rows:/var/lib/postgresql/data"],
+        },
         "cache": {"image": edit["redis"], "volumes": ["keys:/data"]},
         "queue": {"image": edit["rabbitmq"], "volumes": ["messages:/var/lib/rabbitmq"]},
         "llm": {"image": edit["ollama"], "volumes": ["models:/var/lib/redis"]},
         "exporter": {"image": "a", "profiles": ["export"], "volumes": ["exports:/out"]},
-        **({"reader": {"image": "a", "volumes": [{**mount, "read_only": True}]}} if edit["reader"] else {}),
+        **({"reader": {**api, "volumes": [{**mount, "read_only": True}]}} if edit["reader"] else {}),
     }
     volumes = {name: {} for name in ("rows", "keys", "messages", "models", "exports", volume)}
     if storage == "nfs":
@@ -238,6 +243,12 @@ def test_a_release_and_its_rollback_need_consent(platform, old, new, name):
     platform.apply(small(new), abandon=re.findall(r"- (\S+):", str(error.value)), release=True)
     with pytest.raises(ServiceError, match="abandon_data=shop/"):
         platform.deployment().roll_back()
+
+
+@pytest.mark.parametrize("mounts", ["vv:/a, ww:/b", "vv:/a, /etc/localtime:/a/time:ro", "vv:/a/", "vv:/a:ro"])
+def test_other_mounts_do_not_count_as_a_loss(platform, mounts):
+    platform.apply(small("volumes: [vv:/a]"))
+    platform.check(small(f"volumes: [{mounts}]"))
 
 
 def test_a_renamed_application_needs_consent(platform):

@@ -88,14 +88,16 @@ def summary(application: str, options: Json, volumes: Iterable[str] = ()) -> dic
             }
         )
     constraints = [*options.get("constraints", ()), *(pins.constraint(application, each) for each in volumes)]
+    aliases = [name.lower() for each in options.get("networks", ()) for name in each.get("aliases") or ()]
+    hosts = [name.lower() for each in options.get("extra_hosts", ()) for name in each.split()[1:]]
     return {
         "name": options["name"].removeprefix(f"{application}_"),
         "job": options.get("mode") == "job",
         "mounts": mounts,
         "pgdata": environment.get("PGDATA", ""),
         "addresses": dict(_addresses(environment, command)),
-        "store_names": [each.split()[-1].lower() for each in options.get("extra_hosts", ())],
-        "aliases": [name.lower() for each in options.get("networks", ()) for name in each.get("aliases") or ()],
+        "store_names": [name for name in hosts if name not in aliases],  # a service may resolve its own name this way
+        "aliases": aliases,
         "constraints": [each for each in constraints if prepared.PREFIX not in each and each != stopped.CONSTRAINT],
     }
 
@@ -125,10 +127,15 @@ def deployed(application: str, spec: Json) -> dict[str, Any]:
     return summary(application, options)
 
 
+def _is_data(mount: Json) -> bool:
+    """A read-only path on the host has settings or code, such as a copy of the controller's files."""
+    return bool(mount["storage"]) and not (mount["storage"] == "host" and mount["read_only"])
+
+
 def _reached(service: Json, path: str) -> tuple[Json, PurePosixPath | None]:
     """Returns the mount that covers a path in the container, and the lasting data behind that path."""
     covering = [each for each in service["mounts"] if PurePosixPath(path).is_relative_to(each["target"])]
-    mount = max(covering, key=lambda each: len(each["target"]), default={"storage": ""})
+    mount: Json = max(covering, key=lambda each: len(each["target"]), default={"storage": ""})
     return mount, mount["place"] / posixpath.relpath(path, mount["target"]) if mount["storage"] else None
 
 
@@ -168,9 +175,17 @@ class Comparison:
             mounts.append({**mount, "place": place})
         return {**service, "mounts": mounts, "hosts": hosts}
 
+    def _successor(self, service: Json, path: str, users: Sequence[Json]) -> Json | None:
+        """Returns the service after the deployment. A new service with the same data or path may be the renamed one."""
+        added = [each for name, each in self.new.items() if name not in self.old]
+        only = [each for each in added if len(added) == 1 and _is_data(_reached(each, path)[0])]
+        found = sorted((each for each in added if each in users), key=lambda each: not _reached(each, path)[1]) + only
+        return self.new.get(service["name"]) or next(iter(found), None)
+
     def _leaves(self, service: Json, path: str) -> bool:
+        """Returns whether the data behind a service's path loses its users, or is no longer where the service expects it."""
         mount, place = _reached(service, path)
-        if not place or (mount["storage"] == "host" and mount["read_only"]):
+        if not place or not _is_data(mount):
             return False
         users = [
             (other, each)
@@ -178,15 +193,18 @@ class Comparison:
             for each in other["mounts"]
             if each["storage"] and place.is_relative_to(each["place"])
         ]
-        if not (new := self.new.get(service["name"])):
-            return not users or (not mount["read_only"] and service["name"].lower() in self.new_names)
-        if (reached := _reached(new, path)[1]) == place:
+        if service["name"] not in self.new and service["name"].lower() in self.new_names and not mount["read_only"]:
+            return True  # a store replaces the service, and another user of its volume does not matter
+        if not (new := self._successor(service, path, [other for other, _each in users])):
+            return not users
+        successor, reached = _reached(new, path)
+        if reached == place:
             return False
         known = {(each["target"], each["place"]) for each in service["mounts"]}
         if moved := [each for other, each in users if other is new and (each["target"], each["place"]) not in known]:
-            return not any(each["named"] for each in moved) or bool(reached and _reached(new, path)[0]["named"])
+            return not any(each["named"] for each in moved) or (_is_data(successor) and successor["named"])
         writers = [each for other, each in users if not (other["job"] or each["read_only"])]
-        return bool(reached) or not (users if mount["read_only"] or service["job"] else writers)
+        return _is_data(successor) or not (users if mount["read_only"] or service["job"] else writers)
 
     def _keep_mount(self, service: Json, mount: Json) -> tuple[str, str]:
         name, volume, storage = service["name"], mount["volume"], mount["storage"]
@@ -209,7 +227,7 @@ class Comparison:
         losses: Losses = {}
         for service in self.old.values():
             new = self.new.get(service["name"], {"mounts": [], "pgdata": service["pgdata"]})
-            paths = {each["target"] for each in service["mounts"] + new["mounts"] if each["storage"]}
+            paths = {each["target"] for each in service["mounts"] + new["mounts"] if _is_data(each)}
             left = {path: "" for path in sorted(paths) if self._leaves(service, path)}
             old_path, new_path = (each["pgdata"] or "/var/lib/postgresql/data" for each in (service, new))
             if old_path != new_path and _reached(service, old_path)[1] not in (None, _reached(new, new_path)[1]):
