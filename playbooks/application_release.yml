@@ -6,6 +6,10 @@
   ansible.builtin.import_playbook: parts/check_keys.yml
   vars: {__skip_down_hosts: true}
 
+- name: Check that the edge protects the applications' routes
+  ansible.builtin.import_playbook: parts/applications/check_routes.yml
+  vars: {__routes_of: "{{ application | default('') }}"}
+
 - name: Release an application
   hosts: "{{ ['swarm_managers', 'agents'] | sutazai.platform.existing_groups(groups) }}"
   become: true

@@ -40,3 +40,8 @@
         wait_seconds: "{{ applications_deploy_seconds | default(omit) }}"
         parallel_services: "{{ applications_parallel_services | default(omit) }}"
       when: inventory_hostname == __rollback_manager
+
+# Last, because an outdated edge must not delay a rollback.
+- name: Compare the edge's routes with the inventory
+  ansible.builtin.import_playbook: parts/applications/check_routes.yml
+  vars: {__routes_of: "{{ application | default('') }}"}

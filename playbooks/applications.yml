@@ -1,6 +1,6 @@
 ---
 # Deploys the services in the variable `applications`, with their stores, networks and proxies. Does nothing without that variable.
-# The edge's routes come from gateway.yml. See docs/run/deploy.md.
+# The edge's routes come from gateway.yml, and must not be more open than the inventory's. See docs/run/deploy.md.
 - name: Check the playbook's arguments
   hosts: "{{ 'all' if application is defined else [] }}"
   gather_facts: false
@@ -19,6 +19,8 @@
   ansible.builtin.import_playbook: parts/check_keys.yml
   vars: {__skip_down_hosts: true}
 
+- name: Check that the edge protects the applications' routes
+  ansible.builtin.import_playbook: parts/applications/check_routes.yml
 - name: Deploy the applications' stores
   ansible.builtin.import_playbook: parts/applications/stores.yml
 - name: Deploy the applications' services

@@ -78,6 +78,10 @@
 - name: Copy the backups to the bucket
   ansible.builtin.import_playbook: offsite.yml
   vars: *connection
+- name: Check that the edge protects the applications' routes
+  ansible.builtin.import_playbook: parts/applications/check_routes.yml
+  vars: *connection
+  when: not ansible_check_mode # gateway.yml has only reported its changes
 # Last, so that a failing application or a lost volume leaves no host without monitoring and backups.
 - name: Deploy the applications' services
   ansible.builtin.import_playbook: parts/applications/services.yml

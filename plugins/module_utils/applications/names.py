@@ -14,6 +14,11 @@ def prefixed(application: str) -> str:
     return f"app-{application}"
 
 
+def own_route(application: str, service: str) -> str:
+    """Returns the name of a route without a key. Service names can contain characters that route names cannot."""
+    return f"own-{application}-{hashlib.sha256(service.encode()).hexdigest()[:12]}"
+
+
 def database_name(application: str) -> str:
     """The application's role and database in PostgreSQL."""
     return prefixed(application).replace("-", "_")

@@ -3,13 +3,17 @@
 
 from __future__ import annotations
 
-import hashlib
 import itertools
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ansible_collections.sutazai.platform.plugins.module_utils.applications.names import NAME, NAME_RULE, prefixed
+from ansible_collections.sutazai.platform.plugins.module_utils.applications.names import (
+    NAME,
+    NAME_RULE,
+    own_route,
+    prefixed,
+)
 from ansible_collections.sutazai.platform.plugins.module_utils.applications.routes import (
     EDGE_DEFAULTS,
     ROOT,
@@ -92,8 +96,7 @@ def routes_of(application: Application) -> list[Route]:
     """Two routes for each path, because only GET and HEAD may be repeated after they were sent."""
     routes = [Route(application.route, application.route, application.path)]
     for service in application.own:
-        # Service names can contain characters that route names cannot.
-        name = f"own-{application.name}-{hashlib.sha256(service.encode()).hexdigest()[:12]}"
+        name = own_route(application.name, service)
         routes.append(Route(name, application.route, f"{application.path}/{service}", needs_key=False))
     return routes + [
         replace(each, name=f"get-{each.name}", methods=("GET", "HEAD"), repeatable=True, websockets=True)
