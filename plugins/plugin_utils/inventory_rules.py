@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -21,6 +22,11 @@ from ansible_collections.sutazai.platform.plugins.plugin_utils.role_rules import
 FACTS = frozenset({"ansible_facts", "ansible_local"})
 #: Lookups and the collection's filters can read variables that an expression does not name.
 INDIRECT = frozenset({"lookup", "query", "q", "vars", "sutazai"})
+#: This lookup reads only `groups` and `hostvars`, so all hosts get the same result.
+MODELS = "query('sutazai.platform.models')"
+WORD = r"\w+"
+#: Excludes attributes and keys, such as another host's platform_address.
+REFERENCE = r"""(?<![\w.'"])\w+|sutazai(?=\.platform\.)"""
 LOCATION = ("ansible_host", "platform_address", "platform_failure_domain")
 #: What a role registers, or passes to its own task files.
 UNDEFINED_PRIVATE = re.compile(r"'__\w+' is undefined")
@@ -45,8 +51,9 @@ class InventoryRules:
     _files: dict[str, tuple[list[Rule], dict[str, Any]]] = field(default_factory=dict)
     _includes: dict[str, list[tuple[str, dict[str, Any]]]] = field(default_factory=dict)
     #: By id. Each entry keeps its value alive, so that the id stays unique.
-    _words: dict[int, tuple[Any, frozenset[str]]] = field(default_factory=dict)
+    _words: dict[tuple[int, str], tuple[Any, frozenset[str]]] = field(default_factory=dict)
     _passed: set[tuple[object, ...]] = field(default_factory=set)
+    _shared: dict[tuple[object, ...], dict[str, Any] | None] = field(default_factory=dict)
 
     def check(self, host: Host, variables: Mapping[str, Any]) -> None:
         """Evaluates the rules of the host's roles, and of the roles that they include."""
@@ -89,12 +96,10 @@ class InventoryRules:
         names = {rule: self._names(rule.holds, scope) for rule in rules if not rule.needs}
         # Hosts share the objects that come from group_vars and from roles, so most rules are evaluated only once.
         alike = host.groups, *((name, id(value)) for name, value in host.raw.items() if name not in LOCATION)
-        keys = {
-            rule: (rule, used & INDIRECT and alike, frozenset((name, id(scope[name])) for name in used & scope.keys()))
-            for rule, used in names.items()
-        }
+        keys = {rule: (rule, used & INDIRECT and alike, _identities(used, scope)) for rule, used in names.items()}
         pending = [rule for rule, key in keys.items() if key not in self._passed]
-        failed = role_rules.failures(pending, Templar(self.loader, scope)) if pending else {}
+        shared = self._shared_values({name for rule in pending for name in names[rule]}, scope)
+        failed = role_rules.failures(pending, Templar(self.loader, {**scope, **shared})) if pending else {}
         self._passed.update(keys[rule] for rule in pending if rule not in failed)
         for rule, failure in failed.items():
             settings = sorted(names[rule] & host.raw.keys())
@@ -105,15 +110,30 @@ class InventoryRules:
                 problem = _problem(host, role, failure, settings)
                 self.findings.append(Finding(rule, problem, failure.evaluated, names[rule]))
 
-    def _names(self, value: Any, scope: dict[str, Any]) -> frozenset[str]:
+    def _shared_values(self, names: set[str], scope: dict[str, Any]) -> dict[str, Any]:
+        """Returns the values that an earlier host also needed. Many read all hosts, which would take quadratic time."""
+        values: dict[str, Any] = {}
+        for name in names & scope.keys() - {"vars"}:
+            if not (used := self._names(scope[name], scope, REFERENCE)) or used & INDIRECT:
+                continue
+            if (key := (name, id(scope[name]), _identities(used, scope))) not in self._shared:
+                self._shared[key] = None
+            elif self._shared[key] is None:
+                self._shared[key] = {}
+                with suppress(AnsibleError):  # the rule that needs the variable reports the error
+                    self._shared[key] = {name: Templar(self.loader, scope).template(scope[name])}
+            values.update(self._shared[key] or {})
+        return values
+
+    def _names(self, value: Any, scope: dict[str, Any], pattern: str = WORD) -> frozenset[str]:
         """The words in the value's templates, and in those of all variables that they name."""
         found: set[str] = set()
         values = [value]
         while values:
             value = values.pop()
-            if id(value) not in self._words:
-                self._words[id(value)] = value, frozenset(_template_words(value))
-            new = self._words[id(value)][1] - found
+            if (key := (id(value), pattern)) not in self._words:
+                self._words[key] = value, frozenset(_template_words(value, pattern))
+            new = self._words[key][1] - found
             found |= new
             values += [scope[name] for name in new if name in scope and name != "vars"]
         return frozenset(found)
@@ -144,12 +164,16 @@ class InventoryRules:
         return self._includes[role]
 
 
-def _template_words(value: Any) -> Iterator[str]:
+def _identities(names: frozenset[str], scope: dict[str, Any]) -> frozenset[tuple[str, int]]:
+    return frozenset((name, id(scope[name])) for name in names if name in scope)
+
+
+def _template_words(value: Any, pattern: str) -> Iterator[str]:
     if isinstance(value, str) and "{" in value:
-        yield from re.findall(r"\w+", value)
+        yield from re.findall(pattern, value.replace(MODELS, "hostvars"))
     elif isinstance(value, (dict, list)):
         for inner in value.values() if isinstance(value, dict) else value:
-            yield from _template_words(inner)
+            yield from _template_words(inner, pattern)
 
 
 def _problem(host: Host, role: str, failure: Failure, settings: list[str]) -> Problem:

@@ -71,20 +71,20 @@ __celery_bad_fallbacks: >-
   {%- endfor -%}
   {{ names }}
 __celery_following_pools: "{{ celery_pools | selectattr('follow_model_slots', 'defined') | selectattr('follow_model_slots') | map(attribute='name') | list }}"
-# The proxy of each model host whose Consul service and port are those of celery_inference_url.
+# Each model host's proxy. This list is the same on all hosts, so preflight builds it once.
+__celery_proxies: >-
+  {%- set found = [] -%}
+  {%- for group, service, default_port in [('ollama', 'ollama', 11435), ('llama_server', 'llama-server', 11437)] -%}
+  {%- for its in groups[group] | default([]) | map('extract', hostvars) -%}
+  {%- set address, port = its[group ~ '_address'] | default(its.platform_address), its[group ~ '_port'] | default(default_port) | int -%}
+  {%- set _ = found.append({'server': [its[group ~ '_service'] | default(service) ~ '.service.consul', port],
+                            'url': 'https://' ~ ('[' ~ address ~ ']' if ':' in address else address) ~ ':' ~ port ~ '/guard/slots'}) -%}
+  {%- endfor -%}
+  {%- endfor -%}
+  {{ found }}
 __celery_slot_urls: >-
-  {%- set urls = [] -%}
-  {%- set target = celery_inference_url | urlsplit -%}
-  {%- for group, service, port in [('ollama', 'ollama', 11435), ('llama_server', 'llama-server', 11437)] -%}
-  {%- for host in groups[group] | default([]) if celery_inference_backend != 'echo' and celery_model_slots | int == 0 and __celery_following_pools -%}
-  {%- set its = hostvars[host] -%}
-  {%- if target.hostname == its[group ~ '_service'] | default(service) ~ '.service.consul' and target.port == its[group ~ '_port'] | default(port) | int -%}
-  {%- set address = its[group ~ '_address'] | default(its.platform_address) -%}
-  {%- set _ = urls.append('https://' ~ ('[' ~ address ~ ']' if ':' in address else address) ~ ':' ~ target.port ~ '/guard/slots') -%}
-  {%- endif -%}
-  {%- endfor -%}
-  {%- endfor -%}
-  {{ urls }}
+  {{ __celery_proxies | selectattr('server', 'eq', [celery_inference_url | urlsplit('hostname'), celery_inference_url | urlsplit('port')])
+     | map(attribute='url') | list if celery_inference_backend != 'echo' and celery_model_slots | int == 0 and __celery_following_pools else [] }}
 __celery_workers: "{{ __celery_plan_settings | sutazai.platform.celery_plan(inventory_hostname) + __celery_writer }}"
 __celery_names: "{{ __celery_workers | map(attribute='name') | list }}"
 

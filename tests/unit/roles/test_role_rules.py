@@ -113,6 +113,19 @@ def test_preflight_uses_host_variables_and_the_values_that_roles_pass(tmp_path: 
     assert [problem.hosts for problem in problems[1:]] == [("fabio-2",)] * 2
 
 
+def test_further_workers_are_checked_without_reading_all_model_hosts(monkeypatch: pytest.MonkeyPatch) -> None:
+    reads, original, workers = [], HostVars.raw_get, list("uvwxyz")
+    shared = variables("celery", {"groups": {"agents": workers, "ollama": ["b", "c"]}, "celery_inference_model": "a"})
+    shared["celery_inference_backend"] = "http"
+    monkeypatch.setattr(HostVars, "raw_get", lambda self, name: reads.append(name) or original(self, name))
+    preflight = InventoryRules(Inventory(groups=GROUPS, roles={"celery": inventories.roles()[0]["celery"]}), LOADER)
+    for name in (*workers, "stranger"):
+        reads.clear()
+        own = {"inventory_hostname": name, "platform_address": f"{name}.example.com"}
+        preflight.check(Host(name, roles=("celery",)), shared | own)
+    assert reads == [] and {found.problem.hosts for found in preflight.findings} == {("stranger",)}
+
+
 @pytest.mark.parametrize("line", ["patroni_synchronous_mode: on", "firewall_operators: [10.0.0.0/33]"])
 @pytest.mark.parametrize("file", ["group_vars/all/other.yml", "group_vars/postgresql.yml"])
 def test_a_problem_names_the_file_that_overrides_a_valid_value(tmp_path: Path, file: str, line: str) -> None:
