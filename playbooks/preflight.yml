@@ -3,7 +3,7 @@
 
 # Not only on localhost, so that --limit doesn't skip it. The first host lends its name; nothing connects to it.
 - name: Check the inventory
-  hosts: localhost:all
+  hosts: "{{ lookup('sutazai.platform.within_limits', 'localhost:all') }}"
   gather_facts: false
   become: false
   tags: [always, preflight, inventory]

@@ -93,7 +93,8 @@ class Collector:
         relative = os.path.relpath(path, self.here)
         return path if relative.startswith("../..") else relative
 
-    def inventory(self) -> Inventory:
+    def inventory(self, stop_above_limits: bool = False) -> Inventory:
+        """Returns the model. With `stop_above_limits`, an oversized application leaves the remaining hosts out."""
         groups = {str(name): [str(host) for host in hosts] for name, hosts in self.task_vars["groups"].items()}
         belongs: dict[str, list[str]] = {}
         for group, members in groups.items():
@@ -126,22 +127,25 @@ class Collector:
             variable_files=self.variable_files(given),
             absent_vault=self.absent_vault(given),
         )
+        source = None
         for name in names:
-            result.hosts[name] = self.host(name, tuple(belongs[name]))
+            host = result.hosts[name] = self.host(name, tuple(belongs[name]))
+            if host.applications and not source:
+                source, directory = host, host.get("platform_state_directory")
+                result.applications, result.application_problems = planned(
+                    host.applications, self.task_vars, directory, host.get(applications.SUBNET)
+                )
+                if stop_above_limits and applications.above_limits(result):
+                    break
         first = next(iter(result.hosts.values()), None)
         result.settings = {name: first.values[name] for name in SETTINGS if first and name in first.values}
-        if source := applications.source(result):
-            result.applications, result.application_problems = planned(
-                source.applications,
-                self.task_vars,
-                source.get("platform_state_directory"),
-                source.get(applications.SUBNET),
-            )
         return result
 
     def examine(self, restoring: bool = False) -> tuple[Inventory, list[Problem], list[Problem], int]:
         """The inventory, its problems and warnings, and the number of rules that are left to the running roles."""
-        inventory = self.inventory()
+        inventory = self.inventory(stop_above_limits=not restoring)  # no application may delay a restore
+        if not restoring and (oversized := applications.above_limits(inventory)):
+            return inventory, oversized, [], 0
         problems, warnings = tier.check(inventory)
         required, optional = InventoryRules(inventory, self.loader), InventoryRules(inventory, self.loader)
         no_facts: dict[str, Any] = {}
@@ -188,6 +192,7 @@ class Collector:
                 if not about_facts(value, error):
                     host.failed[key] = reason(error)
         if "applications" in everything and applications.serves_applications(host):
+            host.origins["applications"] = self.origin("applications", everything["applications"])
             try:
                 host.applications = native(evaluated(everything["applications"], everything, templar)) or None
             except Exception as error:  # as for the other variables
@@ -476,7 +481,8 @@ class ActionModule(ActionBase):
             )
         if problems:
             text = message(problems, "The inventory can't be used", len(inventory.hosts))
-            if set(problems) & set(inventory.application_problems) and (source := applications.source(inventory)):
+            offers = {problem for problem in inventory.application_problems if "`" in problem.remedy}
+            if offers.intersection(problems) and (source := applications.source(inventory)):
                 directory, subnet = source.get("platform_state_directory"), source.get(applications.SUBNET)
                 text += suggestions(source.applications, platform_of(collector.task_vars, directory, subnet))
             result.update(failed=True, msg=printed_once(text) if self._task.args.get("print_problems") else text)

@@ -13,7 +13,9 @@ from typing import Any
 
 from ansible import constants
 from ansible_collections.sutazai.platform.plugins.module_utils.applications.plan import DEFAULT_SUBNET, Platform, build
+from ansible_collections.sutazai.platform.plugins.module_utils.applications.settings import SLOTS
 from ansible_collections.sutazai.platform.plugins.module_utils.applications.stores import GROUPS
+from ansible_collections.sutazai.platform.plugins.module_utils.common import limits
 from ansible_collections.sutazai.platform.plugins.module_utils.common.problems import Problem
 
 CACHE_PREFIX = "applications-"
@@ -56,6 +58,8 @@ def planned(
     entries: Any, variables: Mapping[str, Any], state_directory: Any, subnet: Any
 ) -> tuple[list[dict[str, Any]], list[Problem]]:
     """The plan without the stores' passwords. Preflight and all tasks share it, so they deploy what was checked."""
+    if isinstance(entries, list) and len(entries) > SLOTS:
+        return [], [Problem(f"The inventory has more than {SLOTS} applications.", "all applications", limits.REMEDY)]
     platform = platform_of(variables, state_directory, subnet)
     # Each task runs in a new child of the run's process. Ansible deletes this private directory when the run ends.
     inputs = repr((os.getppid(), entries, platform))

@@ -12,6 +12,7 @@ import pytest
 import yaml
 
 from tests.integration.modules import run_ansible
+from tests.unit.plugins import test_applications_lookup as inputs
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 
@@ -91,6 +92,14 @@ def test_all_problems_stop_the_run_before_any_host(inventory, tmp_path, argument
         assert text.count(phrase) == 1
     assert "reached the hosts" not in text
     assert not contacted.exists()
+
+
+@pytest.mark.parametrize("file", ["group_vars/all/big.yml", "host_vars/a.example.com/big", "hosts.ini"])
+def test_an_inventory_above_a_limit_is_named(tmp_path, file):
+    texts = {"big.yml": inputs.OVERSIZED["nesting"], "big": inputs.ALIASES, "hosts.ini": "h[1:1001]"}
+    inputs.write(tmp_path, {"hosts.ini": "a.example.com", file: texts[os.path.basename(file)]})
+    done = play(tmp_path / "hosts.ini", "--tags", "inventory")
+    assert done.returncode and f"{tmp_path / file} has more than" in done.stderr
 
 
 def test_hosts_that_cannot_be_reached_are_reported_together(inventory, tmp_path):

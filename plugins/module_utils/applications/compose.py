@@ -6,16 +6,25 @@ import functools
 import json
 import os
 import re
+import resource
 import shutil
 import subprocess
 from collections.abc import Mapping
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+from ..common import limits
+from . import sources
 from .report import Report, setting
 from .settings import as_list
 
 TIMEOUT_SECONDS = 120
+# Some inputs grow only inside Compose, such as variables that repeat other variables.
+RESOURCES = {resource.RLIMIT_CPU: 5, resource.RLIMIT_DATA: 512 * 2**20, resource.RLIMIT_CORE: 0}
+EXHAUSTED = re.compile(r"^(fatal error|runtime):|excessive aliasing|maximum node visit", re.M)
+# The output also has the env files' content, and the long form of each key.
+OUTPUT_FACTOR = 4
 LISTED_VARIABLES = 20
 UNSET = re.compile(r'The \\?"(\w+)\\?" variable is not set|required variable (\w+) is missing a value')
 # After these words, Compose quotes its input, which may be a secret.
@@ -38,6 +47,12 @@ def find_command(search_path: str | None) -> tuple[str, ...]:
     return ()
 
 
+def limit_resources() -> None:
+    for kind, amount in RESOURCES.items():
+        with suppress(ValueError, OSError):  # the user's own limit is lower, or the system has no such limit
+            resource.setrlimit(kind, (amount, amount))
+
+
 def run(command: list[str], environment: Mapping[str, str], stdin: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
         command,
@@ -48,6 +63,7 @@ def run(command: list[str], environment: Mapping[str, str], stdin: str) -> subpr
         errors="replace",
         timeout=TIMEOUT_SECONDS,
         check=False,
+        preexec_fn=limit_resources,
     )
 
 
@@ -106,28 +122,39 @@ def check_variables(stderr: str, entry: Mapping[str, Any], directory: Path, repo
 def configuration(
     entry: Mapping[str, Any], inventory: Path, extensions: Mapping[str, Any], report: Report
 ) -> dict[str, Any] | None:
+    """Returns Compose's model of the application, or reports why there is none. Raises TooLarge."""
     directory = project_directory(entry, inventory)
+    files, env_files = (absolute(inventory, entry.get(key, [])) for key in ("compose_file", "env_file"))
     variables = {
         name: str(value).lower() if isinstance(value, bool) else str(value)
         for name, value in entry.get("variables", {}).items()
     }
     command = [*find_command(os.environ.get("PATH")), f"--project-name={entry['name']}"]
     command += [f"--project-directory={directory}"]
-    command += [f"--env-file={path}" for path in absolute(inventory, entry.get("env_file", []))]
+    command += [f"--env-file={path}" for path in env_files]
     command += [f"--profile={profile}" for profile in entry.get("profiles", [])]
-    command += [f"--file={path}" for path in absolute(inventory, entry.get("compose_file", []))]
+    command += [f"--file={path}" for path in files]
     override = {**{key: entry[key] for key in ("services", "volumes") if entry.get(key)}, **extensions}
     command += ["--file=-"] if override else []
     # The consistency check rejects container_name with replicas, which works here as an alias.
     command += ["config", "--no-consistency", "--format=json"]
+    environment, text = {"PWD": str(directory), **variables}, json.dumps(override, ensure_ascii=False)
+    used = sources.check_limits(files, text, env_files or [directory / ".env"], environment)
     try:
-        result = run(command, {"PWD": str(directory), **variables}, json.dumps(override, ensure_ascii=False))
+        result = run(command, environment, text)
     except (OSError, subprocess.TimeoutExpired) as error:
         report.problem(f"Docker Compose did not finish: {error}.", "Check the Compose files and the installation.")
         return None
+    names = ", ".join(map(str, files + sorted(filter(os.path.exists, used)))) or "the application's entry"
+    if result.returncode < 0 or (result.returncode and EXHAUSTED.search(result.stderr)):
+        raise limits.TooLarge(f"Docker Compose needs too much CPU time or memory for {names}.")
     check_variables(result.stderr, entry, directory, report)
     if result.returncode == 0:
-        return dict(unescaped(json.loads(result.stdout)))
+        limits.check_yaml(result.stdout, f"The project that Compose builds from {names}", OUTPUT_FACTOR)
+        project = dict(unescaped(json.loads(result.stdout)))
+        secrets = [Path(each["file"]) for each in project.get("secrets", {}).values() if "file" in each]
+        sources.warn_about_git(used | {directory / ".env"}, secrets, report)
+        return project
     if "is missing a value" not in result.stderr:
         report.problem(
             f"Docker Compose rejects the application: {failure(result.stderr, list(variables.values()))}.",
@@ -137,7 +164,7 @@ def configuration(
 
 
 def load(entry: Mapping[str, Any], inventory: Path, report: Report) -> dict[str, Any] | None:
-    """The Compose model. A secret or config that comes from a variable gets that variable's value as `content`."""
+    """Returns the Compose model. A secret or config that comes from a variable gets that variable's value as `content`."""
     if not find_command(os.environ.get("PATH")):
         report.problem(
             "Docker Compose 2 or later is not installed on the controller.",
@@ -152,8 +179,15 @@ def load(entry: Mapping[str, Any], inventory: Path, report: Report) -> dict[str,
     ]
     for key, path in missing:
         report.problem(f"{path} is not a file.", f"Fix {key}. A relative path starts at {inventory}.")
-    project = None if missing else configuration(entry, inventory, {}, report)
-    if project is None:
+    try:
+        return None if missing else with_contents(entry, inventory, report)
+    except limits.TooLarge as error:
+        report.problem(str(error), limits.REMEDY)
+        return None
+
+
+def with_contents(entry: Mapping[str, Any], inventory: Path, report: Report) -> dict[str, Any] | None:
+    if (project := configuration(entry, inventory, {}, report)) is None:
         return None
     for name, content in entry.get("secrets", {}).items():
         project.setdefault("secrets", {})[name] = {"content": content}

@@ -17,6 +17,25 @@ DOCKER_SOCKETS = ("/var/run/docker.sock", "/run/docker.sock")
 TIME_ZONE_FILE = "/etc/localtime"
 # The Swarm's limit for a secret. Docker 20.10 has the same limit for a config.
 FILE_LIMIT_BYTES = 500 * 1024
+BIND_TYPES = ("none", "bind", "local", "volume")
+MOUNT_FLAGS = "defaults ro rw nosuid nodev noexec exec sync async noatime nodiratime relatime"
+NFS_OPTIONS = (
+    "addr clientaddr port proto tcp udp vers nfsvers minorversion mountaddr mountport mountproto mountvers sec xprtsec "
+    "hard soft softerr intr nointr bg fg timeo retrans retry rsize wsize nconnect lock nolock local_lock ac noac acl "
+    "noacl actimeo acregmin acregmax acdirmin acdirmax lookupcache cto nocto fsc resvport noresvport nosharecache"
+)
+#: The known options of each type in driver_opts. Others, such as lowerdir or journal_path, can name more host paths.
+MOUNT_OPTIONS = {
+    **dict.fromkeys(BIND_TYPES, "bind rbind"),
+    **dict.fromkeys(("ext4", "xfs", "btrfs"), "discard compress"),
+    **dict.fromkeys(("nfs", "nfs4"), NFS_OPTIONS),
+    "cifs": "addr ip port vers sec seal username user password pass domain guest uid gid forceuid forcegid file_mode "
+    "dir_mode iocharset cache actimeo rsize wsize hard soft nobrl noperm nounix serverino noserverino mfsymlinks "
+    "nosharesock",
+    "tmpfs": "size mode uid gid nr_inodes noswap",
+}
+# Swarm expands templates after this check, and these links in /proc and /dev lead to any path of the host.
+INDIRECT_PATH = re.compile(r"\{\{|/\.\.(/|$)|^/proc/.+/(root|cwd|exe|fd|map_files)(/|$)|^/dev/fd(/|$)")
 UNITS = {"": 1, "k": 2**10, "m": 2**20, "g": 2**30}
 
 
@@ -117,6 +136,10 @@ def data_in_copy(service: Service, source: str, mount: Mapping[str, Any], volume
 
 
 def check_host_path(service: Service, key: str, path: str, alternative: str = "") -> None:
+    if INDIRECT_PATH.search(path):
+        service.reject(key, f"{path} can lead to any path on the host.", "Use the path itself, without a template.")
+        return
+    path = os.path.normpath(re.sub("^/+", "/", path))
     if any(inside(socket, [path]) for socket in DOCKER_SOCKETS) and not service.allowed("docker_socket"):
         consent = setting(allow={"docker_socket": [service.name]})
         service.reject(key, "The Docker socket gives full control of the host.", f"Allow it with {consent}.")
@@ -127,6 +150,21 @@ def check_host_path(service: Service, key: str, path: str, alternative: str = ""
         if path == "/etc/timezone":
             remedy = "Debian 13 has no such file. Set the variable TZ instead."
         service.reject(key, f"{path} is a path on the host, outside the application's directory.", remedy)
+
+
+def check_driver_options(service: Service, key: str, given: Mapping[str, str], storage: str) -> None:
+    """Rejects unknown types and options, and host paths without consent. Prints no option, which may be a password."""
+    kind = given.get("type", "")
+    known = f"{MOUNT_OPTIONS.get(kind)} {MOUNT_FLAGS}".split()
+    options = {each.partition("=")[0] for each in given.get("o", "").split(",") if each}
+    if kind not in MOUNT_OPTIONS or set(given) - {"type", "device", "o"}:
+        remedy = f"Set only type, device and o, with one of the types {', '.join(MOUNT_OPTIONS)}."
+        service.reject(key, "The volume's driver_opts has an unknown type or key.", remedy)
+    elif options - set(known) or "{{" in given.get("o", ""):
+        remedy = f"With the type {kind}, use only {', '.join(known)}."
+        service.reject(key, "The volume's driver_opts has an unknown option or a template in o.", remedy)
+    elif storage == "local":
+        check_host_path(service, key, given.get("device") or "/")
 
 
 def bind(
@@ -208,8 +246,8 @@ def volume(service: Service, mount: Mapping[str, Any], volumes: Volumes, result:
         service.reject(key, f"The volume {name} is external.", f"Give the application an empty volume with {own}.")
     elif declared.get("driver", "local") != "local":
         service.reject(key, f"The volume {name} needs a volume plugin.", "Use the driver local, with NFS if needed.")
-    elif driver_options and storage == "local":
-        check_host_path(service, key, os.path.normpath(driver_options.get("device") or "/"))
+    elif driver_options:
+        check_driver_options(service, key, driver_options, storage)
     if storage == "replicated":
         result.swarm.append(volumes.mount(service, name, mount))
         return
@@ -268,13 +306,15 @@ def content(service: Service, kind: str, name: str, directories: Directories) ->
         if not may_leave_controller(service, kind, path, directories):
             return ""
         try:
-            text = Path(path).read_bytes().decode()
+            with open(path, "rb") as file:
+                data = file.read(FILE_LIMIT_BYTES)
+            text = data.decode() if len(data) < FILE_LIMIT_BYTES else ""
         except (OSError, UnicodeDecodeError) as error:
             reason = error.strerror if isinstance(error, OSError) else "It is not UTF-8 text"
             service.reject(kind, f"Cannot read {path}. {reason}.", remedy)
             return ""
     if not 0 < len(text.encode()) < FILE_LIMIT_BYTES:
-        service.reject(kind, f"{name} is not declared, external, empty or larger than 500 KiB.", remedy)
+        service.reject(kind, f"{path or name} is not declared, external, empty or larger than 500 KiB.", remedy)
     return str(text)
 
 
@@ -311,6 +351,6 @@ def build(service: Service, directories: Directories) -> dict[str, Any] | None:
         service.reject("build", f"The build context {context} is not a directory.", remedy)
     elif not result["dockerfile_inline"] and not os.path.isfile(dockerfile):
         service.reject("build", f"{dockerfile} is not a file.", remedy)
-    else:
-        may_leave_controller(service, "build", context, directories)
+    elif may_leave_controller(service, "build", context, directories) and not result["dockerfile_inline"]:
+        may_leave_controller(service, "build", dockerfile, directories)
     return {**result, "args": {name: value for name, value in given.get("args", {}).items() if value is not None}}

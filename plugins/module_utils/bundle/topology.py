@@ -8,6 +8,8 @@ import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
+from ..common.limits import HOSTS
+
 #: Consul and RabbitMQ identify a host by the first label of its name.
 HOST_NAME = re.compile(r"[a-z]([a-z0-9-]{0,61}[a-z0-9])?(\.[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)*")
 SYNTAX = "-e new_inventory_hosts=a=10.0.0.1,b=10.0.0.2,c=10.0.0.3"
@@ -90,6 +92,8 @@ def parse_hosts(given: object) -> dict[str, ipaddress.IPv4Address]:
                 f"'{name}' can't be a host name. Use lower-case letters, digits, hyphens and dots, starting with a "
                 "letter. Do not use localhost or the name of a group."
             )
+        if len(hosts) == HOSTS:
+            raise InvalidTopology(f"new_inventory_hosts has more than {HOSTS:,} hosts. Create several platforms.")
         address = _address(text, name)
         for other, other_address in hosts.items():
             if other.partition(".")[0] == name.partition(".")[0]:

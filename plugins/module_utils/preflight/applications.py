@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import Any
 
 from ..applications.plan import DEFAULT_SUBNET
 from ..applications.report import setting
+from ..applications.settings import as_list
 from ..applications.stores import GROUPS
+from ..common import limits
 from ..common.keys import is_key
 from ..common.problems import Problem, name_list
 from ..redis.applications import server_options
@@ -17,6 +20,7 @@ from .variables import number
 
 KEY, SUBNET = "platform_applications_key", "platform_applications_subnet"
 SERVING_GROUPS = ("agents", "swarm_managers", "gateways", "load_balancers", "monitoring", "volumes", *GROUPS.values())
+MAXIMUM = "swarm.autoscaler.maximum"
 DOCKER_NETWORKS = ("172.17.0.0/16", "172.18.0.0/16")
 
 
@@ -97,6 +101,23 @@ def subnet(inventory: Inventory) -> list[Problem]:
         for name, network in other_networks(host)
         if overlap(own, network)
     ]
+
+
+def above_limits(inventory: Inventory) -> list[Problem]:
+    """Returns the problems with limits. Each task, and each host that runs a task, needs an address of the network."""
+    problems = [each for each in inventory.application_problems if each.remedy == limits.REMEDY]
+    hosts = len(inventory.groups.get("agents", []))
+    for application in inventory.applications:
+        tasks = sum(
+            hosts if swarm["mode"] == "global" else max(swarm["replicas"], int(swarm["labels"].get(MAXIMUM, 0)))
+            for swarm in (service["swarm"] for service in application["services"])
+        )
+        if (needed := tasks + min(tasks, hosts)) > limits.ADDRESSES:
+            what = f"Up to {tasks} tasks and their hosts need {needed} addresses, but the limit is {limits.ADDRESSES}."
+            where = name_list([application["name"], *as_list(application["settings"].get("compose_file", []))])
+            problems.append(Problem(what, f"application {where}", "Lower the replicas, or split the application."))
+    origin = first.where("applications") if (first := source(inventory)) else ""
+    return [replace(each, where=f"{each.where}, {origin}") for each in problems]
 
 
 def neo4j_login(inventory: Inventory) -> list[Problem]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import re
 import shutil
+import subprocess
 from pathlib import Path
 
 import pytest
@@ -216,6 +217,82 @@ def test_a_syntax_error_shows_no_value(query, tmp_path, files):
     write(tmp_path, {"compose.yml": "services: {api: {image: a}}", **files})
     text = error(query, {"name": "shop", "compose_file": "compose.yml"})
     assert "Docker Compose rejects" in text and "hidden" not in text
+
+
+API = "services: {api: {image: a}}\n"
+ALIASES = "x-0: &a0 [x]\n" + "".join(f"x-{n + 1}: &a{n + 1} [{f'*a{n}, ' * 9}]\n" for n in range(8))
+OVERSIZED = {
+    "nesting": f"x-a: {'[' * 2000}{']' * 2000}",
+    "nesting by alias": f"x-a: &a {'[' * 30}{']' * 30}\nx-b: {'[' * 30}*a{']' * 30}",
+    "endless": "x-a: &a [*a]",
+    "aliases": ALIASES,
+    "text by alias": f"x-a: &a {'a' * 2**20}\nx-b: [*a, *a, *a, *a]",
+    "size": "#" * (4 * 2**20 + 1),
+}
+
+
+@needs_compose
+@pytest.mark.parametrize(
+    ("text", "big"),
+    [
+        *(pytest.param("include: [sub/big]", text, id=name) for name, text in OVERSIZED.items()),
+        ("x-a: &a {extends: {file: '${DIR:-sub}/big', service: a}}\nservices: {api: {<<: *a}}", ALIASES),
+        pytest.param("services: {api: {env_file: [{path: sub/big}]}}", OVERSIZED["size"], id="env_file"),
+        pytest.param("include: [{path: [sub/big]}]", yaml.dump({"services": dict.fromkeys(range(501))}), id="services"),
+        pytest.param(
+            "include: [{path: api.yml, env_file: sub/big}]",
+            "A0=x\n" + "".join(f"A{n + 1}=$A{n}$A{n}\n" for n in range(40)),
+            id="variables",
+        ),
+    ],
+)
+def test_a_file_above_a_limit_is_named(query, tmp_path, text, big):
+    write(tmp_path, {"compose.yml": text, "api.yml": API, "sub/big": big})
+    found = error(query, {"name": "shop", "compose_file": "compose.yml"})
+    assert str(tmp_path / "sub/big") in found and "#limits" in found
+
+
+@needs_compose
+@pytest.mark.parametrize(
+    ("name", "text", "ignored", "tracked", "warns"),
+    [
+        (".env", "DB_PASSWORD=hidden", False, False, True),
+        (".env", "export SECRET_KEY_BASE='hidden-value'", True, True, True),
+        (".env", "DB_PASSWORD=hidden", True, False, False),
+        ("api.env", "URL=postgres://shop:hidden@db/shop", False, False, True),
+        ("api.env", "PORT=80\nTOKEN=\nPASSWORD=${PWD}\nURL=redis://:${PWD}@cache", False, True, False),
+        ("token", "hidden", False, False, True),
+    ],
+)
+def test_secrets_that_reach_git_cause_a_warning(query, tmp_path, name, text, ignored, tracked, warns):
+    compose_file = "services: {api: {image: a, env_file: api.env, secrets: [a]}}\nsecrets: {a: {file: token}}"
+    write(tmp_path, {"compose.yml": compose_file, "api.env": "", "token": "", name: text, ".gitignore": name * ignored})
+    for arguments in (["init"], ["add", "--force", name if tracked else "compose.yml"]):
+        subprocess.run(["git", *arguments], cwd=tmp_path, check=True)
+    warnings = query({"name": "shop", "compose_file": "compose.yml", "secrets": {"a": "b"}})[0]["warnings"]
+    assert [each.split()[0] for each in warnings if "vault" in each] == [str(tmp_path / name)] * warns
+    assert "hidden" not in str(warnings)
+
+
+@needs_compose
+def test_only_allowed_host_paths_are_reached(query, tmp_path):
+    options = {
+        "overlay": {"type": "overlay", "device": "/srv/a", "o": "lowerdir=/etc/sutazai:/var/lib/postgresql"},
+        "journal": {"type": "ext4", "device": "/srv/a", "o": "journal_path=/dev/sda"},
+        "template": {"type": "tmpfs", "device": "/etc", "o": 'size={{"1,bi"}}nd'},
+        "parent": {"type": "ext4", "device": "/srv/a/link/../b"},
+        "socket": {"type": "none", "device": "//run", "o": "bind"},
+        "good-bind": {"type": "none", "device": "/srv/a/b", "o": "bind,ro"},
+        "good-cifs": {"type": "cifs", "device": "//192.0.2.1/a", "o": "username=a,password=b,vers=3.0"},
+    }
+    sources = {**{name: name for name in options}, "proc": "/proc/1/root/etc", "expanded": '/srv/a/{{".."}}'}
+    services = {name: {"image": "a", "volumes": [f"{source}:/data"]} for name, source in sources.items()}
+    write(tmp_path, {"code/main.py": "", "state/ca.key": "key"})
+    services["dockerfile"] = {"build": {"context": "code", "dockerfile": "../state/ca.key"}}
+    volumes = {name: {"driver_opts": each} for name, each in options.items()}
+    allow = {"host_paths": ["/srv/a", "/proc", "//run"]}
+    found = error(query, {"name": "shop", "services": services, "volumes": volumes, "allow": allow})
+    assert set(re.findall(r"service (\S+), key", found)) == {name for name in services if "good" not in name}
 
 
 @needs_compose

@@ -6,7 +6,14 @@ import pytest
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight import application_demand, applications
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight.model import Host, Inventory
 
-from tests.unit.plugins.module_utils.preflight.test_preflight_messages import ROUTES, gateways, run, sound, swarm
+from tests.unit.plugins.module_utils.preflight.test_preflight_messages import (
+    ROUTES,
+    collector_of,
+    gateways,
+    run,
+    sound,
+    swarm,
+)
 from tests.unit.plugins.test_applications_lookup import needs_compose
 
 ABSENT = [{"name": "shop", "state": "absent"}]
@@ -80,7 +87,7 @@ def test_an_invalid_route_of_an_application_does_not_blame_the_gateways_file(tmp
     gateways(gateway_routes=ROUTES)(files)
     files.variables["applications"] = [{"name": "shop", "routes": {"api": {"check_interval_seconds": "5s"}}}]
     problems, _warnings = run(files, tmp_path)
-    assert [each.where for each in problems if each.what == "A route is invalid."] == ["variable applications[shop]"]
+    assert [each.where.split()[1] for each in problems if each.what == "A route is invalid."] == ["applications[shop]"]
 
 
 @needs_compose
@@ -93,6 +100,18 @@ def test_an_invalid_route_is_reported_once(tmp_path):
     problems, _warnings = run(files, tmp_path)
     (problem,) = [each for each in problems if "body_maximum_bytes" in each.what + each.remedy]
     assert "service api" in problem.where
+
+
+@needs_compose
+@pytest.mark.parametrize(("replicas", "restoring", "count"), [(490, False, 0), (500, False, 1), (500, True, 0)])
+def test_tasks_must_fit_into_the_network(tmp_path, replicas, restoring, count):
+    files = sound()
+    swarm()(files)
+    files.variables["applications"] = [{"name": "a", "services": {"api": {"image": "a", "scale": replicas}}}]
+    files.write(tmp_path)
+    inventory, problems, *_rest = collector_of(tmp_path).examine(restoring)
+    assert [".yml" in each.where for each in problems if "but the limit is 500" in each.what] == [True] * count
+    assert count or len(inventory.hosts) == len(inventory.groups["all"])
 
 
 @pytest.mark.parametrize(("settings", "count"), [({}, 1), ({"redis": {"ignore_arguments": True}}, 0)])

@@ -1,0 +1,108 @@
+"""Finds the files that Docker Compose will read, checks their limits, and warns about secrets that reach Git."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from ..common import limits
+from ..common.redaction import is_secret_name, secret_values
+from .confidential import possible_secrets
+from .report import Report
+
+ASSIGNMENT = re.compile(r"""^[ \t]*(?:export )?([\w.-]+)[ \t]*[=:][ \t]*(?:"([^"\n]*)|'([^'\n]*)|(\S*))""", re.M)
+VARIABLE = re.compile(r"\$\{(\w+)(?::?-([^{}]*)|:?\?[^{}]*)?\}|\$([A-Za-z_]\w*)")
+# A URL with a password, or a long token with letters and digits.
+CREDENTIAL = re.compile(r"\w+://[^/@:]*:[^/@]+@|(?=\D*\d)(?=[^A-Za-z]*[A-Za-z])[\w+=]{32,}$")
+
+
+def assignments(path: Path) -> dict[str, str]:
+    return {name: "".join(value) for name, *value in ASSIGNMENT.findall(limits.read(path).decode(errors="replace"))}
+
+
+def paths_in(value: Any, directory: Path, variables: Mapping[str, str]) -> list[Path]:
+    """Returns the paths in a string, a mapping with the key path, or a list of these."""
+    if isinstance(value, list):
+        return [path for each in value for path in paths_in(each, directory, variables)]
+    if isinstance(value, dict):
+        return paths_in(value.get("path"), directory, variables)
+    text = VARIABLE.sub(lambda found: variables.get(found[1] or found[3]) or found[2] or "", value or "")
+    return [Path(os.path.normpath(directory / text))] if text else []
+
+
+def with_merged(value: Any) -> Iterator[dict[str, Any]]:
+    """Yields a mapping, or those of a list, and the mappings that they merge with <<."""
+    for each in value if isinstance(value, list) else [value]:
+        if isinstance(each, dict):
+            yield each
+            yield from with_merged(each.get("<<"))
+
+
+def check_limits(files: list[Path], override: str, env_files: list[Path], given: Mapping[str, str]) -> set[Path]:
+    """Returns all env files that the project uses, or raises TooLarge. `override` counts as the first file's content."""
+    variables = {name: value for path in env_files for name, value in assignments(path).items()} | dict(given)
+    found, services, seen = set(env_files), set(), set()
+    project = Path(given["PWD"])
+    pending: list[tuple[Path | None, Path, bool]] = [(path, project, True) for path in (*files, None)]
+    for path, directory, has_services in pending:
+        if (path, has_services) in seen:
+            continue
+        seen.add((path, has_services))
+        text, name = (limits.read(path), str(path)) if path else (override, "The application's entry")
+        limits.check_yaml(text, name)
+        documents = []
+        with suppress(yaml.YAMLError):  # Compose also accepts an anchor that is defined twice
+            documents = list(yaml.load_all(text, limits.LOADER))
+        for document in with_merged(documents):
+            for entry in document["include"] if isinstance(document.get("include"), list) else []:
+                options, included = entry if isinstance(entry, dict) else {}, paths_in(entry, directory, variables)
+                for each in included:
+                    own = [*paths_in(options.get("project_directory"), directory, variables), included[0].parent][0]
+                    pending.append((each, own, has_services))
+                    found.update(paths_in(options.get("env_file"), directory, variables) or [own / ".env"])
+            for listed in with_merged(document.get("services")):
+                services.update(listed.keys() - {"<<"} if has_services else ())
+                for service in with_merged([each for key, each in listed.items() if key != "<<"]):
+                    found.update(paths_in([service.get("env_file"), service.get("label_file")], directory, variables))
+                    bases = paths_in(
+                        [each.get("file") for each in with_merged(service.get("extends"))], directory, variables
+                    )
+                    pending += [(base, base.parent, False) for base in bases]
+        if len(services) > limits.SERVICES:
+            raise limits.TooLarge(f"{name} brings the application to more than {limits.SERVICES} services.")
+    for path in found:
+        limits.read(path)
+    return found
+
+
+def has_secret(path: Path) -> bool:
+    """Returns whether an env file has a secret. A reference to another variable is not a secret."""
+    values = {name: VARIABLE.sub(r"\2", value) for name, value in assignments(path).items()}
+    # A name such as SECRET_KEY_BASE counts only with a value that could be a secret.
+    likely = [value for name, value in values.items() if any(map(is_secret_name, name.split("_"))) and ":" not in value]
+    return bool(secret_values(values) or possible_secrets(likely) or any(map(CREDENTIAL.match, values.values())))
+
+
+def warn_about_git(env_files: Iterable[Path], secret_files: Iterable[Path], report: Report) -> None:
+    """Warns about each file with secrets that Git tracks or does not ignore."""
+    files = {path: "variables" for path in env_files if os.access(path, os.R_OK) and has_secret(path)}
+    files |= {path: "secrets" for path in secret_files if os.path.isfile(path) and os.path.getsize(path)}
+    # In a Git hook, these variables would select another repository.
+    environment = {name: value for name, value in os.environ.items() if name not in ("GIT_DIR", "GIT_INDEX_FILE")}
+    command = ["git", "--literal-pathspecs", "ls-files", "--cached", "--others", "--exclude-standard", "--"]
+    for path, key in sorted((path.resolve(), key) for path, key in files.items()):
+        with suppress(FileNotFoundError):  # Git is not installed
+            if subprocess.run(
+                [*command, path.name], cwd=path.parent, env=environment, capture_output=True, check=False
+            ).stdout:
+                report.warnings.append(
+                    f"{path} has secrets in plain text, and Git tracks the file or would add it. Move them into the "
+                    f"vault, and pass them with the setting {key}, as docs/operate/secrets.md#applications describes."
+                )
