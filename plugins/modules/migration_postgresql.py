@@ -276,6 +276,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgre
     check_retire,
     check_uncopy,
     retire,
+    tidy,
     uncopy,
     unpublish,
 )
@@ -326,6 +327,7 @@ STEPS = [
     "release",
     "force",
 ]
+READING = ("examine", "compare", "report")
 ARGUMENTS: dict[str, dict[str, Any]] = {
     "step": {"type": "str", "choices": STEPS, "required": True},
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
@@ -411,7 +413,13 @@ def take(given: dict[str, Any]) -> dict[str, Any]:
             "release": lambda: release(forward, back, given, slots, check=False),
             "force": lambda: force(back, given, check=False),
         }
-    return steps.get(given["step"], lambda: {"done": True})()
+    sides = [] if given["step"] in READING else [old] if given["step"] == "force" else [old, new]
+    for side in sides:
+        tidy(side)
+    result = steps.get(given["step"], lambda: {"done": True})()
+    for side in sides if given["step"] in ("switch", "force", "copy") else ():
+        tidy(side)
+    return result
 
 
 def look_ahead(given: dict[str, Any]) -> dict[str, Any]:
@@ -446,7 +454,7 @@ def main() -> None:
     if driver is None:
         module.fail_json(msg=missing_required_lib("psycopg or psycopg2"), exception=DRIVER_ERROR)
     told: dict[str, Any] = {"changed": False, "says": [], "evidence": {}}
-    reads = given["step"] in ("examine", "compare", "report")
+    reads = given["step"] in READING
     try:
         if module.check_mode and not (reads and given["state"] == "present"):
             module.exit_json(**{**told, **look_ahead(given), "changed": not reads, "done": False})

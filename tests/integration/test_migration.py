@@ -217,6 +217,7 @@ def test_a_company_moves_over_and_back_while_clients_write(move: Move) -> None:
         for playbook in ("phase1_prepare", "phase2_services", "phase3_cutover"):
             code, said = move.run(playbook, migration_take_over=playbook == "phase1_prepare")
             assert code == 0, said[-4000:]
+            assert playbook == "phase3_cutover" or "to the old server can be set up" in said
             eventually(lambda: move.stalled() == "", 30)
         for side in (databases.old, databases.new):
             databases.ask(side, "CREATE TABLE invoices (id int PRIMARY KEY)")

@@ -61,16 +61,7 @@ class Steps:
             side: {**self.databases.login(getattr(self.databases, side)), "password": "", "ca_file": None}
             for side in ("old", "new")
         }
-        options = {
-            "tables": [],
-            "leave": [],
-            "pause_seconds": 2,
-            "sequence_reserve": 1000,
-            "wait_seconds": 60,
-            "patroni": None,
-            "poolers": [],
-        }
-        return {"step": step, "state": state, **sides, **options, **more}
+        return {"step": step, "state": state, **sides, **more}
 
     def __call__(self, step: str, state: str = "present", **more: Any) -> dict[str, Any]:
         return migration_postgresql.take(self.given(step, state, **more))
@@ -243,7 +234,7 @@ def test_a_run_that_is_killed_in_the_pause_leaves_the_old_side_writing(steps: St
     with connect(databases.old.login()) as other:
         other.execute("BEGIN")
         other.execute("UPDATE teams SET name = name")  # the pause has to wait for it
-        run = ModuleProcess("migration_postgresql", {**steps.given("switch", pause_seconds=30), "patroni": None})
+        run = ModuleProcess("migration_postgresql", steps.given("switch", pause_seconds=30))
         assert eventually(lambda: databases.ask(databases.old, WAITING))
         run.kill()
         other.execute("ROLLBACK")
@@ -307,9 +298,7 @@ def test_behind_pgbouncer_no_transaction_fails(steps: Steps) -> None:
         with connect(databases.old.login()) as other:
             other.execute("BEGIN")
             other.execute("UPDATE teams SET name = name")
-            run = ModuleProcess(
-                "migration_postgresql", {**steps.given("switch", pause_seconds=30, poolers=poolers), "patroni": None}
-            )
+            run = ModuleProcess("migration_postgresql", steps.given("switch", pause_seconds=30, poolers=poolers))
             assert eventually(lambda: databases.ask(databases.old, WAITING))
             run.kill()
             other.execute("ROLLBACK")

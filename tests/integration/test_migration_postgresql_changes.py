@@ -1,15 +1,12 @@
-"""The PostgreSQL migration's fence, releases, rollbacks and retirement on two real servers. Each test has its own databases.
-
-SUTAZAI_TEST_POSTGRESQL_OLD_BIN and SUTAZAI_TEST_POSTGRESQL_NEW_BIN select the directories of other PostgreSQL versions.
-"""
+"""The PostgreSQL migration's fence, releases, rollbacks and retirement on two real servers. Each test has its own databases."""
 
 from __future__ import annotations
 
 import json
-import os
+import subprocess
 import sys
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
@@ -18,12 +15,14 @@ import pytest
 import yaml
 from ansible_collections.sutazai.platform.plugins.module_utils.migration import (
     postgresql_compare,
+    postgresql_fence,
     postgresql_sides,
     postgresql_switch,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.stopped import Stopped
 from ansible_collections.sutazai.platform.plugins.modules import migration_postgresql
 
+from tests.integration.migration_cases import SIDES, two_servers
 from tests.integration.migration_ledger import SETTINGS, WRITABLE
 from tests.integration.modules import ROOT, run_ansible
 from tests.integration.postgresql_server import Server, installed
@@ -31,12 +30,16 @@ from tests.integration.waiting import eventually
 from tests.paced import Paced
 
 pytestmark = pytest.mark.skipif(not installed(), reason="PostgreSQL's programs aren't installed")
-SIDES = ("old", "new")
 ORDERS = "CREATE TABLE orders (id serial PRIMARY KEY, note text)"
 PARTITIONED = """
 CREATE TABLE "Read.ings" (at int PRIMARY KEY) PARTITION BY RANGE (at);
 CREATE TABLE "Part 1" PARTITION OF "Read.ings" FOR VALUES FROM (0) TO (100)"""
 FENCED = "another server takes its writes"
+#: Turns a server's objects into those of an earlier release, after a backfill has enabled their triggers.
+RELEASED = """
+DELETE FROM sutazai_migration.notes WHERE name = 'side'; DROP TRIGGER IF EXISTS sutazai_migration_closed ON orders;
+CREATE OR REPLACE FUNCTION sutazai_migration.refuse() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE ''closed''; END';
+CREATE TRIGGER sutazai_migration_closed BEFORE INSERT OR UPDATE OR DELETE OR TRUNCATE ON orders EXECUTE FUNCTION sutazai_migration.refuse()"""
 
 
 class Database:
@@ -109,12 +112,7 @@ class Database:
 
 @pytest.fixture(scope="module")
 def servers() -> Iterator[dict[str, Server]]:
-    with ExitStack() as stack:
-        found = {}
-        for side in SIDES:
-            programs = Path(os.environ.get(f"SUTAZAI_TEST_POSTGRESQL_{side.upper()}_BIN") or installed()[-1])
-            found[side] = Server(programs, more=f"{SETTINGS}track_commit_timestamp = on\nautovacuum = off\n")
-            stack.callback(found[side].stop)
+    with two_servers(f"{SETTINGS}track_commit_timestamp = on\n") as found:
         Database(found, "postgres").both("CREATE ROLE shop LOGIN")
         yield found
 
@@ -170,13 +168,86 @@ def test_every_table_and_partition_is_fenced_whatever_its_name(db: Database) -> 
             db.sql("new", write)
 
 
-def test_a_fence_that_accepts_a_write_stops_the_switch(db: Database) -> None:
+def test_a_fence_that_accepts_a_write_stops_the_switch(db: Database, monkeypatch: pytest.MonkeyPatch) -> None:
     db.run("publish copy")
-    harmless = "CREATE OR REPLACE FUNCTION sutazai_migration.refuse() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'"
-    db.sql("old", harmless)
-    with pytest.raises(Stopped, match='old server did not reject a test write to "public"."orders"'):
+    with (
+        before("turn", lambda: monkeypatch.setattr(postgresql_fence, "REFUSAL", "")),
+        pytest.raises(Stopped, match='old server did not reject a test write to "public"."orders"'),
+    ):
         db.run("switch")
     assert db.sql("old", "INSERT INTO orders (note) VALUES ('still here') RETURNING id") == [(2,)]
+
+
+@pytest.mark.parametrize(("triggers", "released"), [("USER", False), ("ALL", False), ("USER", True)])
+def test_a_backfill_neither_closes_the_active_side_nor_loses_rows(db: Database, triggers: str, released: bool) -> None:
+    db.both("ALTER TABLE orders OWNER TO shop")
+    db.run("publish copy switch")
+    if released:
+        db.both(RELEASED)
+        db.run("switch")
+    for side, step in (("new", "-switch"), ("old", "switch")):
+        with db.connect(side, "shop", options="") as owner:
+            for change in ("DISABLE", "ENABLE"):
+                owner.execute(f"ALTER TABLE orders {change} TRIGGER {triggers}")
+                owner.execute("INSERT INTO orders (note) SELECT generate_series(1, 5000)")
+        db.run(step)
+    assert db.same("orders") == 20001
+
+
+def test_writes_that_bypass_triggers_are_rejected_or_noticed(db: Database) -> None:
+    db.run("publish copy")
+    with db.connect("old", options="-c session_replication_role=replica") as backfill:
+
+        def write() -> None:
+            with pytest.raises(psycopg.Error, match=FENCED):
+                backfill.execute("INSERT INTO orders DEFAULT VALUES")
+
+        with before("send_clients_away", write):
+            db.run("switch")
+    verified = db.run("-verify")["evidence"]["verified"]
+    db.sql("old", "ALTER TABLE orders DISABLE TRIGGER ALL; DELETE FROM orders; ALTER TABLE orders ENABLE TRIGGER ALL")
+    with pytest.raises(Stopped, match="1 rows differ"):
+        db.run("-switch", verified=verified)
+
+
+@pytest.mark.parametrize(("following", "active"), [("switch", "new"), ("-switch", "old")])
+def test_of_two_closed_sides_only_one_with_all_rows_opens(db: Database, following: str, active: str) -> None:
+    db.run("publish copy")
+    with pytest.MonkeyPatch.context() as patch, before("note_opening", kill):
+        patch.setattr(postgresql_switch, "opening", lambda _session: ["ROLLBACK"])  # the second commit is lost
+        with pytest.raises(KeyboardInterrupt):
+            db.run("switch")
+    db.sql("new", "ALTER TABLE orders ADD CONSTRAINT stall CHECK (id = 1); SELECT setval('orders_id_seq', 1)")
+    db.sql("old", "SET session_replication_role = replica; INSERT INTO orders DEFAULT VALUES")
+    with pytest.raises(Stopped, match='Both servers reject writes.*violates check constraint "stall"'):
+        db.run("switch", wait_seconds=2)
+    db.sql("new", "ALTER TABLE orders DROP CONSTRAINT stall")
+    db.run(following)
+    db.sql(active, "INSERT INTO orders DEFAULT VALUES")
+    db.run("compare")
+    assert db.same("orders") == 3
+
+
+def test_the_owner_dumps_and_restores_both_servers_in_every_phase(db: Database) -> None:
+    def program(name: str, side: str, database: str, *arguments: str, data: bytes = b"") -> bytes:
+        login = f"--dbname=host=127.0.0.1 port={db.servers[side].port} user=shop dbname={database}"
+        return subprocess.check_output([db.servers[side].programs / name, login, *arguments], input=data)
+
+    def restore_both() -> None:
+        for side in SIDES:
+            for kind, name, option in (("plain", "psql", "--set=ON_ERROR_STOP=1"), ("custom", "pg_restore", "-e")):
+                db.sql(side, "CREATE DATABASE restored OWNER shop")
+                program(name, side, "restored", option, data=program("pg_dump", side, db.name, f"--format={kind}"))
+                program("psql", side, "restored", "--command=DELETE FROM orders")
+                db.sql(side, "DROP DATABASE restored WITH (FORCE)")
+
+    db.both("ALTER TABLE orders OWNER TO shop")
+    db.run("publish copy")
+    with before("turn", restore_both):
+        db.run("switch")
+    restore_both()
+    with db.connect("old", "shop") as owner, pytest.raises(psycopg.errors.InsufficientPrivilege):
+        owner.execute("DELETE FROM sutazai_migration.notes")
 
 
 def test_a_table_that_appears_after_the_checks_is_noticed(db: Database) -> None:

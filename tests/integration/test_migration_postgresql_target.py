@@ -12,7 +12,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.sutazai.platform.plugins.module_utils.migration import postgresql_progress, postgresql_target
+from ansible_collections.sutazai.platform.plugins.module_utils.migration import (
+    postgresql_compare,
+    postgresql_progress,
+    postgresql_target,
+)
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_capacity import Usage, needed
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.stopped import Stopped
 from ansible_collections.sutazai.platform.plugins.module_utils.postgresql.application_databases import Cluster
@@ -77,7 +81,7 @@ def site(case: Case) -> list[str]:
 
 
 def test_the_created_database_has_the_schema_owners_privileges_and_settings(case: Case) -> None:
-    case.run("new", 'CREATE ROLE "new shop" LOGIN; CREATE ROLE app LOGIN BYPASSRLS', "postgres")
+    case.run("new", 'CREATE ROLE "new shop" LOGIN; CREATE ROLE app LOGIN', "postgres")
     case.run("old", "CREATE ROLE shop LOGIN; CREATE ROLE readers ROLE shop")
     as_superuser(
         case,
@@ -90,6 +94,8 @@ GRANT ALL ON x TO "acme";' $$;
     )
     assert "The role acme does not exist on the new server" in blockers(case)
     case.options["role_map"] = {"acme": "app", "shop": "new shop"}
+    assert "row-level security of public.accounts on the old server, but app lacks BYPASSRLS" in blockers(case)
+    case.run("new", "ALTER ROLE app BYPASSRLS", "postgres")
     assert blockers(case) == ""
     assert case.run("new", DATABASES, "postgres") == []
     case.steps("examine", "publish", "publish")
@@ -266,7 +272,8 @@ def test_the_cleanup_holds_no_lock_while_it_waits_for_another_table(case: Case) 
     case.run(
         "new",
         """CREATE FUNCTION sutazai_migration.second() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
-           CREATE TRIGGER other_name BEFORE INSERT ON a EXECUTE FUNCTION sutazai_migration.second()""",
+           CREATE TRIGGER other_name BEFORE INSERT ON a EXECUTE FUNCTION sutazai_migration.second();
+           CREATE TRIGGER other_name BEFORE INSERT ON b EXECUTE FUNCTION sutazai_migration.second()""",
     )
     triggers = "SELECT DISTINCT tgrelid::regclass::text FROM pg_trigger WHERE NOT tgisinternal"
     with ThreadPoolExecutor(1) as pool, case.connect("new") as client:
@@ -305,6 +312,47 @@ def test_four_databases_move_there_and_back_with_exactly_the_computed_limits() -
                 logins = {side: {**case.given()[side], "database": name} for side in pair}
                 assert case.step(step, other_databases=list(set(names) - {name}), **logins)["done"]
         assert [case.run("new", "SELECT count(*) FROM b", name) for name in names] == [[(2,)]] * 4
+
+
+def test_functions_that_rely_on_the_search_path_are_named_with_a_remedy_that_works(
+    case: Case, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    bodies = {
+        "checked": "length(digits(t)) > 0",
+        "of_domain": "t::mood IS NOT NULL",
+        "indexed": "t::public.hstore ? 'a'",
+        "generated": "EXISTS (SELECT FROM orders)",
+        "viewed": "'orders'::regclass IS NOT NULL",
+        "nested": "digits(t) > ''",
+        "unused": "digits(t) > ''",
+        "fine": "public.nested(t) /* digits(t) */ OR t IN ('orders', 'digits(t)') OR (SELECT mood FROM public.people) IS NULL",
+    }
+    case.run("old", f"{ORDERS}; CREATE FUNCTION digits(text) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT $1'")
+    for name, body in bodies.items():
+        case.run(
+            "old",
+            f"CREATE FUNCTION {name}(t text) RETURNS bool LANGUAGE plpgsql IMMUTABLE AS $$ BEGIN RETURN {body}; END $$",
+        )
+    case.run(
+        "old",
+        """CREATE EXTENSION hstore; CREATE TYPE mood AS ENUM ('a=>1'); CREATE DOMAIN pair AS text CHECK (of_domain(VALUE));
+           CREATE TABLE people (a text CHECK (checked(a) AND fine(a)), b pair[], c bool GENERATED ALWAYS AS (generated(a)) STORED,
+             mood bool DEFAULT unused(''), id serial PRIMARY KEY); CREATE INDEX ON people (indexed(a));
+           CREATE VIEW plain AS SELECT viewed(''); CREATE MATERIALIZED VIEW stored AS TABLE plain WITH NO DATA""",
+    )
+    remedies = dict(re.findall(r"(ALTER FUNCTION public\.(\w+).*?;)", blockers(case)))
+    assert set(remedies.values()) == bodies.keys() - {"unused", "fine"}
+    case.run("old", " ".join(remedies))
+    case.steps("examine", "publish", "copy", "switch")
+    case.run("old", "ALTER FUNCTION checked RESET search_path")
+    case.run("new", "INSERT INTO people VALUES ('a=>1', '{a=>1}'); REFRESH MATERIALIZED VIEW stored")
+    with monkeypatch.context() as patch:
+        patch.setattr(postgresql_compare, "CATCH_UP_SECONDS", 1)
+        with pytest.raises(Stopped, match="ALTER FUNCTION public.checked"):
+            case.step("-switch")
+    case.run("old", " ".join(remedies))
+    case.steps("-switch")
+    assert case.run("old", "SELECT count(*) FROM people, stored") == [(1,)]
 
 
 def test_a_function_that_hides_a_built_in_one_is_never_called(case: Case) -> None:

@@ -71,6 +71,8 @@ def test_the_forecast_counts_the_copied_keys_and_names_commands_that_extend_the_
             client.set("cart", 1)
             assert "2 keys with 100,000 items" in (before := forecast())
             assert "copied whole" not in before
+            client.eval("for n = 1, 10000 do redis.call('INCR', 'cart') end", 0)
+            assert "currently 0 writes" in forecast()
             client.lrem(b"jobs \xff", 1, 7)
             assert "for the largest list after LREM" in forecast()
         finally:

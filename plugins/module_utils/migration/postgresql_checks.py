@@ -68,11 +68,11 @@ def refuse_uncarried(way: Way, given: Mapping[str, Any], data_only: bool = False
 def verify(
     now: Way, then: Way, given: Mapping[str, Any], repair: bool, data_only: bool = False, rows: bool = True
 ) -> dict[str, Any]:
-    """Takes the inventory and, with `rows`, compares every row. With `repair`, the subscriber's fence is completed and proved before the comparison."""
+    """Takes the inventory and, with `rows`, compares every row. `repair` first restores the subscriber's fence, and any damage forces the comparison."""
     warnings = refuse_uncarried(now, given, data_only)
     if repair:
         with sessions(now.publisher, now.subscriber) as (source, target):
-            secure(target, now.subscriber, published_tables(source, now))
+            rows |= secure(target, now.subscriber, published_tables(source, now))
     compared = compare((then, now) if now.is_reverse else (now, then)) if rows else {"says": []}
     return {**compared, "says": [*compared["says"], *warnings]}
 

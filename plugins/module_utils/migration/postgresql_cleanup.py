@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Mapping, Sequence
-from contextlib import closing
+from contextlib import closing, suppress
 from typing import Any
 
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.patroni import Slots
@@ -22,23 +22,31 @@ from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgre
     with_rows,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_fence import (
+    FENCE,
+    SIDE,
     end_sessions,
     entrances,
     is_closed,
     opening,
+    recording,
     triggers,
 )
+from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_gate import remove_gate
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_progress import wait_for_tables
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_publication import (
     carried,
     subscribed,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_sides import (
+    HIDE,
+    Side,
     Way,
     carefully,
     clock,
     drop_slot,
     drop_subscription,
+    dropping,
+    own_schema,
     read_note,
     sessions,
     slot,
@@ -70,6 +78,20 @@ WHERE adrelid = %s::regclass AND attname = %s AND adbin::text !~ ':funcformat 0'
 OWN_TRIGGERS = f"""
 SELECT tgrelid::regclass::text, array_agg(tgname::text) FROM pg_trigger JOIN pg_proc ON pg_proc.oid = tgfoid
 WHERE pronamespace = to_regnamespace('{SCHEMA}') AND tgparentid = 0 GROUP BY tgrelid ORDER BY 1"""
+
+
+def tidy(side: Side) -> None:
+    """Records the state of a migration that an earlier release began, and drops the fence's triggers from an open server."""
+    # A step that needs this server reports the failed connection itself.
+    with suppress(DatabaseError), sessions(side) as (session,):
+        if not session.rows("SELECT 1 FROM pg_namespace WHERE nspname = %s", (SCHEMA,)):
+            return
+        own_schema(session)
+        closed = is_closed(session)
+        if closed is not None and not read_note(session, SIDE):
+            session.run("; ".join([*recording(closed), HIDE]))
+        if not closed:
+            remove_gate(session, FENCE)
 
 
 def copied_tables(old: Session, new: Session, way: Way) -> list[Table]:
@@ -132,7 +154,7 @@ def check_uncopy(forward: Way, back: Way, given: Mapping[str, Any]) -> dict[str,
         if given["skip_comparison"] or not with_rows(new, tables):
             return {}
         was_active = is_closed(old) is not None
-        only_copies = not was_active and all(fences.get(name) for name in entrances(new, tables))
+        only_copies = not was_active and all(fences.get(name) in ("A", "O") for name in entrances(new, tables))
         # An unfinished or broken copy cannot be compared, and a rollback is the way to start it again.
         if only_copies and (not slot(old, forward).get("active") or wait_for_tables(new, forward, 0)):
             return {}
@@ -212,7 +234,7 @@ def clean(session: Session, way: Way) -> bool:
     for table, names in session.rows(OWN_TRIGGERS):
         statements = [f"DROP TRIGGER IF EXISTS {quote(name)} ON {table}" for name in names]
         carefully(session, f"drop the migration's triggers on {table}", statements)
-    carefully(session, "drop the migration schema", [f"DROP SCHEMA {SCHEMA} CASCADE"])
+    carefully(session, "drop the migration schema", [dropping(SCHEMA)])
     return True
 
 
@@ -248,6 +270,8 @@ def check_retire(forward: Way, back: Way, given: Mapping[str, Any], repair: bool
             raise Stopped(
                 f"Reverse replication was removed, so the servers cannot be compared. To retire the old server unchecked, use {SKIP}."
             )
+    # Such a function only endangers the replication that ends here.
+    given = {**given, "leave": [*given["leave"], "search_path *"]}
     if given["skip_comparison"]:
         refuse_uncarried(back, given)
         return skipped

@@ -78,8 +78,7 @@ def publish(way: Way, given: dict[str, Any]) -> dict[str, Any]:
 def add_anchor(source: Session, target: Session) -> None:
     if read_tables(source).keys() <= {ANCHOR}:
         for session in (target, source):
-            own_schema(session)
-            session.run(f"CREATE TABLE IF NOT EXISTS {ANCHOR} (id int PRIMARY KEY)")
+            own_schema(session, f"{ANCHOR} (id int PRIMARY KEY)")
 
 
 def set_identities(old: Session, new: Session, names: Sequence[str]) -> list[str]:

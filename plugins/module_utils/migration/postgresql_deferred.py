@@ -28,8 +28,7 @@ WHERE NOT indisunique AND NOT indisexclusion AND relkind IN ('r', 'p')"""
 
 def defer(session: Session, statements: Iterable[str]) -> None:
     """Replaces the stored statements."""
-    own_schema(session)
-    session.run(f"CREATE TABLE IF NOT EXISTS {TABLE} (number int PRIMARY KEY, statement text NOT NULL)")
+    own_schema(session, f"{TABLE} (number int PRIMARY KEY, statement text NOT NULL)")
     session.run(f"DELETE FROM {TABLE}")
     for number, statement in enumerate(statements):
         session.run(f"INSERT INTO {TABLE} VALUES ({number}, {literal(statement)})")

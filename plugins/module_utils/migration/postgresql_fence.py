@@ -2,7 +2,9 @@
 """The write fence of the server that is not active.
 
 A trigger on each table and partition rejects every write. Unlike privileges and settings, a trigger applies to all users and to transactions
-that are already open. Replicated changes do not fire it. The database is also read-only by default, so that clients look for the other server.
+that are already open. Replicated changes pass it. The database is also read-only by default, so that clients look for the other server.
+
+Clients can enable and disable triggers, so a note records whether a server is closed. The note and the fence change in one transaction.
 """
 
 from __future__ import annotations
@@ -12,9 +14,12 @@ from collections.abc import Sequence
 
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_sides import (
     APPLICATION,
+    HIDE,
     Side,
     carefully,
+    noting,
     own_schema,
+    read_note,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_tables import SCHEMA, Table
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.stopped import Stopped
@@ -24,6 +29,17 @@ from ansible_collections.sutazai.platform.plugins.module_utils.partitions.sessio
 FENCE = f"{SCHEMA}_closed"
 READ_ONLY = "default_transaction_read_only"
 UNFENCED = "MG001"
+#: The note that records whether this server is `open` or `closed`.
+SIDE = "side"
+#: A client in the replica role passes only if it connected after the closing or has overridden the read-only default, as a repair does.
+REFUSAL = f"""
+IF current_setting('session_replication_role') <> 'replica' OR (
+  SELECT source = 'default' AND NOT EXISTS (SELECT FROM pg_stat_subscription WHERE pid = pg_backend_pid())
+  FROM pg_settings WHERE name = '{READ_ONLY}'
+) THEN
+  RAISE EXCEPTION 'cannot write to % here: another server takes its writes', TG_TABLE_NAME
+    USING ERRCODE = 'read_only_sql_transaction', HINT = 'Connect again, to the server that takes writes.';
+END IF;"""
 #: A statement trigger only fires for the table that the statement names, which can be a partition or an inheritance parent.
 ENTRANCES = """
 WITH RECURSIVE wanted (oid) AS (SELECT unnest(%s::text[])::regclass::oid),
@@ -31,11 +47,14 @@ WITH RECURSIVE wanted (oid) AS (SELECT unnest(%s::text[])::regclass::oid),
 SELECT nspname::text, relname::text FROM pg_class JOIN pg_namespace AS space ON space.oid = relnamespace
 WHERE pg_class.oid IN (SELECT oid FROM parents UNION SELECT relid::oid FROM wanted, pg_partition_tree(wanted.oid)) ORDER BY 1, 2"""
 TRIGGERS = f"""
-SELECT nspname::text, relname::text, tgenabled = 'O' FROM pg_trigger JOIN pg_class ON pg_class.oid = tgrelid
+SELECT nspname::text, relname::text, tgenabled::text FROM pg_trigger JOIN pg_class ON pg_class.oid = tgrelid
 JOIN pg_namespace AS space ON space.oid = relnamespace WHERE tgname = '{FENCE}' ORDER BY 1, 2"""
-DATABASE_IS_READ_ONLY = f"""
-SELECT 1 FROM pg_db_role_setting JOIN pg_database ON pg_database.oid = setdatabase
-WHERE datname = current_database() AND setrole = 0 AND '{READ_ONLY}=on' = ANY(setconfig)"""
+#: Earlier releases wrote no note. They changed the subscription and the read-only default together with the fence.
+CLOSED_WITHOUT_NOTE = f"""
+SELECT CASE WHEN enabled THEN true WHEN NOT EXISTS ({TRIGGERS}) THEN NULL
+  ELSE EXISTS (SELECT FROM pg_db_role_setting WHERE setdatabase = own.oid AND setrole = 0 AND '{READ_ONLY}=on' = ANY(setconfig)) END
+FROM pg_database AS own, LATERAL (SELECT bool_or(subenabled) FROM pg_subscription WHERE subdbid = own.oid AND subname ~ '^{SCHEMA}') AS found (enabled)
+WHERE datname = current_database()"""
 #: A rule can replace one kind of statement, so two kinds are tried. Each attempt runs with a client's triggers, and is rolled back.
 PROOF = """
 DECLARE target text; attempt text; rejected boolean; unfenced text[];
@@ -64,8 +83,8 @@ WHERE datname = current_database() AND backend_type = 'client backend' AND backe
   AND NOT (usename = current_user AND client_addr IS NULL AND inet_client_addr() IS NULL)"""
 
 
-def triggers(session: Session) -> dict[str, bool]:
-    """The tables that have the trigger, and whether it is enabled."""
+def triggers(session: Session) -> dict[str, str]:
+    """Returns the tables that have the trigger, each with the trigger's `tgenabled`."""
     return {qualified(schema, name): enabled for schema, name, enabled in session.rows(TRIGGERS)}
 
 
@@ -76,10 +95,17 @@ def entrances(session: Session, tables: Sequence[Table]) -> list[str]:
 
 def is_closed(session: Session) -> bool | None:
     """Whether the migration has closed this server; None if it never did. Only `prove` shows that the fence is complete."""
-    enabled = triggers(session).values()
-    if not enabled:
-        return None
-    return all(enabled) or (any(enabled) and bool(session.rows(DATABASE_IS_READ_ONLY)))
+    note = read_note(session, SIDE)
+    return note == "closed" if note else session.rows(CLOSED_WITHOUT_NOTE)[0][0]
+
+
+def recording(closed: bool) -> list[str]:
+    """Returns the statements that record the state. The trigger's function gets it as code, because an older snapshot would miss the note."""
+    function = (
+        f"CREATE OR REPLACE FUNCTION {SCHEMA}.refuse() RETURNS trigger LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp "
+        f"AS $$ BEGIN {REFUSAL if closed else ''} RETURN NULL; END $$"
+    )
+    return [noting(SIDE, "closed" if closed else "open"), function]
 
 
 def read_only(session: Session, yes: bool) -> list[str]:
@@ -94,14 +120,15 @@ def read_only(session: Session, yes: bool) -> list[str]:
 
 def closing(session: Session, side: Side, tables: Sequence[Table]) -> list[str]:
     """Statements that complete the fence. They do not block readers."""
-    prepared = triggers(session)
-    statements = [
-        f"ALTER TABLE ONLY {name} ENABLE TRIGGER {FENCE}"
-        if name in prepared
-        else f"CREATE TRIGGER {FENCE} BEFORE INSERT OR UPDATE OR DELETE OR TRUNCATE ON {name} FOR EACH STATEMENT EXECUTE FUNCTION {SCHEMA}.refuse()"
-        for name in entrances(session, tables)
-        if not prepared.get(name)
-    ] + read_only(session, True)
+    prepared, statements = triggers(session), recording(True)
+    for name in entrances(session, tables):
+        if name not in prepared:
+            statements.append(
+                f"CREATE TRIGGER {FENCE} BEFORE INSERT OR UPDATE OR DELETE OR TRUNCATE ON {name} FOR EACH STATEMENT EXECUTE FUNCTION {SCHEMA}.refuse()"
+            )
+        if prepared.get(name) != "A":
+            statements.append(f"ALTER TABLE ONLY {name} ENABLE ALWAYS TRIGGER {FENCE}")
+    statements += [HIDE, *read_only(session, True)]
     if side.name == "new" and side.login.get("socket_directory"):
         # No client can log in as the platform's superuser, and site.yml needs that user to maintain the schema.
         statements.append(f"ALTER ROLE CURRENT_USER IN DATABASE {quote(side.login['database'])} SET {READ_ONLY} = off")
@@ -110,9 +137,8 @@ def closing(session: Session, side: Side, tables: Sequence[Table]) -> list[str]:
 
 def opening(session: Session) -> list[str]:
     """Statements that allow writes again."""
-    return [f"ALTER TABLE ONLY {name} DISABLE TRIGGER {FENCE}" for name in triggers(session)] + read_only(
-        session, False
-    )
+    disabled = [f"ALTER TABLE ONLY {name} DISABLE TRIGGER {FENCE}" for name in triggers(session)]
+    return [*disabled, *recording(False), *read_only(session, False)]
 
 
 def prove(session: Session, side: Side, tables: Sequence[Table]) -> None:
@@ -129,11 +155,13 @@ def prove(session: Session, side: Side, tables: Sequence[Table]) -> None:
         ) from error
 
 
-def secure(session: Session, side: Side, tables: Sequence[Table]) -> None:
-    """Closes a server that is not active, or completes its fence, and proves the fence."""
+def secure(session: Session, side: Side, tables: Sequence[Table]) -> bool:
+    """Closes a server that is not active, or completes its fence, and proves the fence. Returns whether a trigger was missing or altered."""
     own_schema(session)
+    before = triggers(session)
     carefully(session, f"block writes on {side}", closing(session, side, tables))
     prove(session, side, tables)
+    return before != triggers(session)
 
 
 def clients(session: Session, before: str) -> list[tuple[int, bool]]:

@@ -16,7 +16,11 @@ from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_fence import entrances
-from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_sides import Side
+from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_sides import (
+    HIDE,
+    HIDE_TRIGGERS,
+    Side,
+)
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_tables import SCHEMA, Table
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.stopped import Stopped
 from ansible_collections.sutazai.platform.plugins.module_utils.partitions.ranges import qualified
@@ -36,8 +40,7 @@ ATTEMPTS, REMOVAL_ATTEMPTS = 8, 3
 #: The removal stops after this many locked tables. Each attempt delays the table's clients, and pg_dump locks all tables.
 BUSY_TABLES = 3
 #: A waiting writer can hold a lock that an open writer needs, for example after SELECT FOR UPDATE. PostgreSQL's deadlock check then moves
-#: it ahead of the cutover. The check runs once in each wait, hence the loop. Only a superuser may set deadlock_timeout. As a clause
-#: of the function, that setting would fail the restore of an application's backup.
+#: it ahead of the cutover. The check runs once in each wait, hence the loop. Only a superuser may set deadlock_timeout.
 FUNCTION = f"""
 CREATE OR REPLACE FUNCTION {SCHEMA}.gate() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER
 SET search_path = pg_catalog, pg_temp SET lock_timeout = 50 AS $$
@@ -67,8 +70,8 @@ SELECT pg_terminate_backend(pid) FROM blockers JOIN pg_stat_activity USING (pid)
 WHERE backend_type = 'client backend' AND pid <> {pid} AND {pid} = ANY(pg_blocking_pids(pid))"""
 
 
-def gated_tables(session: Session) -> list[str]:
-    return [qualified(*row) for row in session.rows(TABLES, (TRIGGER,))]
+def gated_tables(session: Session, trigger: str = TRIGGER) -> list[str]:
+    return [qualified(*row) for row in session.rows(TABLES, (trigger,))]
 
 
 def change_one_table(session: Session, statement: str, attempts: int, longest_wait: float) -> bool:
@@ -96,12 +99,12 @@ def milliseconds(seconds: float) -> int:
 
 def install_gate(session: Session, side: Side, tables: Sequence[Table], longest_wait: float) -> None:
     """Adds the trigger to each table. Afterwards, every transaction that has written to these tables shares the gate."""
-    session.run(FUNCTION)
+    session.run(f"{FUNCTION}; {HIDE}")
     installed = set(gated_tables(session))
     for name in entrances(session, tables):
         create = (
             f"CREATE TRIGGER {TRIGGER} BEFORE INSERT OR UPDATE OR DELETE OR TRUNCATE ON {name} "
-            f"FOR EACH STATEMENT EXECUTE FUNCTION {SCHEMA}.gate()"
+            f"FOR EACH STATEMENT EXECUTE FUNCTION {SCHEMA}.gate(); {HIDE_TRIGGERS}"
         )
         if name not in installed and not change_one_table(session, create, ATTEMPTS, longest_wait):
             raise Stopped(
@@ -110,12 +113,12 @@ def install_gate(session: Session, side: Side, tables: Sequence[Table], longest_
             )
 
 
-def remove_gate(session: Session) -> None:
-    """A table that a long transaction uses keeps its trigger, which lets every write pass, until the next cutover or the cleanup."""
+def remove_gate(session: Session, trigger: str = TRIGGER) -> None:
+    """Drops a trigger that lets every write pass. A table that a long transaction uses keeps the trigger until a later step."""
     kept = 0
-    for name in gated_tables(session):
+    for name in gated_tables(session, trigger):
         # DROP TRIGGER alone would upgrade a weaker lock, which can deadlock.
-        drop = f"LOCK TABLE ONLY {name}; DROP TRIGGER IF EXISTS {TRIGGER} ON {name}"
+        drop = f"LOCK TABLE ONLY {name}; DROP TRIGGER IF EXISTS {trigger} ON {name}"
         kept += not change_one_table(session, drop, REMOVAL_ATTEMPTS, 1)
         if kept == BUSY_TABLES:
             return

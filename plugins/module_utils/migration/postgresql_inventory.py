@@ -36,6 +36,9 @@ from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgre
     locale_entries,
     setting_entries,
 )
+from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_search_path import (
+    search_path_problems,
+)
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_sides import (
     Side,
     Way,
@@ -101,6 +104,7 @@ def take(old: Side, new: Side, given: Mapping[str, Any], way: Way | None = None)
         # A copy that an earlier release has started was never checked for its owners, and must be able to finish.
         excused = started and not read_note(ours, OWNERS_CHECKED)
         entries += [replace(entry, status="left") if excused else entry for entry in owner_entries(scope, objects)]
+        entries += search_path_entries(scope, both=way is not None)
         entries += locale_entries(scope)
         entries += setting_entries(scope, access.clients)
         entries += foreign_replication_entries(scope)
@@ -112,6 +116,18 @@ def take(old: Side, new: Side, given: Mapping[str, Any], way: Way | None = None)
         if entry.status == "blocking"
     }
     return [entry for entry in entries if entry.status != "moved" or (entry.kind, entry.name) not in blocked]
+
+
+def search_path_entries(scope: Scope, both: bool) -> Iterator[Entry]:
+    """Yields an entry for each function that would stop replication to the old server, and with `both` to either server."""
+    found: dict[str, str] = {}
+    for side, other in [(scope.old, scope.new), (scope.new, scope.old)][: 1 + both]:
+        tables = [side.tables[name] for name in scope.paired]
+        own = [
+            f"{each.oid}.{name}" for each in tables for name in each.columns.keys() - other.tables[each.label].columns
+        ]
+        found |= search_path_problems(side.session, [each.oid for each in tables], own)
+    yield from (scope.unless_left("search_path", name, problem) for name, problem in found.items())
 
 
 def with_release(entry: Entry) -> Entry:

@@ -22,7 +22,8 @@ EXTENSION_TABLES = """
 SELECT space.nspname::text, relname::text, extname::text, COALESCE(extcondition[array_position(extconfig, relation.oid)], '')
 FROM pg_extension AS extension
 JOIN pg_depend ON refclassid = 'pg_extension'::regclass AND refobjid = extension.oid AND classid = 'pg_class'::regclass AND deptype = 'e'
-JOIN pg_class AS relation ON relation.oid = objid JOIN pg_namespace AS space ON space.oid = relnamespace WHERE relkind = 'r' ORDER BY 1, 2"""
+JOIN pg_class AS relation ON relation.oid = objid JOIN pg_namespace AS space ON space.oid = relnamespace
+WHERE relkind = 'r' AND extname <> 'plpgsql' ORDER BY 1, 2"""
 
 
 def size_of(session: Session, table: Table) -> int:

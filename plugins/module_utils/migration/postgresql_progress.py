@@ -12,6 +12,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgre
     sessions,
     slot,
     version,
+    worker_problems,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.stopped import Stopped
 from ansible_collections.sutazai.platform.plugins.module_utils.partitions.ranges import literal
@@ -66,12 +67,12 @@ def causes(target: Session, way: Way) -> Iterator[str]:
                 if full and idle:
                     yield f"{side} has reached {name} = {limit}. Increase that setting, and restart PostgreSQL."
         if not slot(source, way).get("active"):
-            yield lag_problem(source, way)
+            yield lag_problem(source, way, examine=False)
+    yield from worker_problems(way)
 
 
 def failure(target: Session, way: Way, problem: str) -> Stopped:
-    found = " ".join(causes(target, way)) or f"Check the PostgreSQL log of {way.subscriber}."
-    return Stopped(f"{problem} {found}")
+    return Stopped(" ".join([problem, *causes(target, way)]))
 
 
 def wait_for_transactions(source: Session, way: Way) -> None:

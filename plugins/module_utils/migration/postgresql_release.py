@@ -52,6 +52,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgre
     RELEASING,
     Way,
     carefully,
+    dropping,
     read_note,
     replicating,
     sessions,
@@ -107,7 +108,7 @@ def release(forward: Way, back: Way, given: Mapping[str, Any], slots: Slots, che
         says += set_identities(old, new, changes.names)
         published = subscribe(changes, slots)
         with target.transaction():
-            target.run(f"DROP SCHEMA IF EXISTS {SAVED} CASCADE")
+            target.run(dropping(SAVED))
             write_note(target, RELEASING, "")
         write_baseline(source, Baseline(changes.now, sorted(changes.customized)))
     compared = verify(way, forward if way.is_reverse else back, given, repair=False, data_only=True)

@@ -7,10 +7,13 @@ import hashlib
 import re
 import time
 from collections.abc import Iterable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from typing import Any
 
+from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_search_path import (
+    search_path_problems,
+)
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_tables import SAVED, SCHEMA, Table
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.stopped import Stopped
 from ansible_collections.sutazai.platform.plugins.module_utils.partitions.plan import Step
@@ -69,6 +72,37 @@ SHARED_NAMES = f"""
 SELECT 1 FROM (SELECT pubname FROM pg_publication
              UNION SELECT slot_name FROM pg_replication_slots WHERE database = current_database()) AS found (name)
 WHERE name IN ('{SCHEMA}', '{SCHEMA}{BACK}')"""
+#: The end of the server's log, if that is a file. A container's log is a pipe, which has no size and is not read.
+LOG_TAIL = """
+SELECT pg_read_binary_file(path, greatest(size - 262144, 0), 262144)
+FROM COALESCE(pg_current_logfile('stderr'), '/proc/self/fd/2') AS path, pg_stat_file(path, true) WHERE size > 0"""
+#: Adds a schema and its objects to an extension, or drops them from it. pg_dump omits the members of an extension.
+MEMBERSHIP = """
+DO $$ DECLARE object text; BEGIN
+  FOR object IN SELECT type || ' ' || identity FROM (
+      SELECT 'pg_namespace'::regclass::oid, to_regnamespace('{schema}')::oid UNION SELECT classid, objid FROM pg_depend
+      WHERE refclassid = 'pg_namespace'::regclass AND refobjid = to_regnamespace('{schema}') AND deptype = 'n'
+    ) AS own (catalog, id), pg_identify_object(catalog, id, 0)
+    WHERE id IS NOT NULL AND ('{action}' = 'DROP') = EXISTS (SELECT FROM pg_depend WHERE (classid, objid, deptype) = (catalog, id, 'e'))
+  LOOP EXECUTE 'ALTER EXTENSION plpgsql {action} ' || object; END LOOP;
+END $$"""
+#: pg_dump omits internal triggers, and DISABLE TRIGGER USER skips them. No statement creates one.
+HIDE_TRIGGERS = f"""
+UPDATE pg_trigger SET tgisinternal = true
+WHERE NOT tgisinternal AND tgfoid IN (to_regproc('{SCHEMA}.refuse'), to_regproc('{SCHEMA}.gate'))"""
+#: Every dump has the publications, and a user can only restore its own.
+GIVE_PUBLICATIONS = f"""
+DO $$ DECLARE change text; BEGIN
+  FOR change IN SELECT format('ALTER PUBLICATION %I OWNER TO %s', pubname, owner::regrole) FROM pg_publication AS own, LATERAL (
+      SELECT CASE count(DISTINCT relowner) WHEN 1 THEN min(relowner) ELSE (SELECT datdba FROM pg_database WHERE datname = current_database()) END
+      FROM pg_publication_rel JOIN pg_class ON pg_class.oid = prrelid WHERE prpubid = own.oid AND relnamespace <> '{SCHEMA}'::regnamespace
+    ) AS tables (owner) WHERE pubname ~ '^{SCHEMA}' AND pubowner <> owner
+  LOOP EXECUTE change; END LOOP;
+END $$"""
+#: Keeps the migration out of dumps, so that the owner can take and restore them without any right on the migration's schemas.
+HIDE = ";".join(
+    [*(MEMBERSHIP.format(schema=name, action="ADD") for name in (SCHEMA, SAVED)), HIDE_TRIGGERS, GIVE_PUBLICATIONS]
+)
 
 
 def conninfo(**parameters: Any) -> str:
@@ -276,18 +310,19 @@ def slot(session: Session, way: Way) -> dict[str, Any]:
     return dict(zip(("active", "status", "behind_bytes"), rows[0])) if rows else {}
 
 
-def own_schema(session: Session) -> None:
-    """What belongs to the migration, for superusers only: how to undo what it changes, and what a closed side says."""
-    session.run(f"CREATE SCHEMA IF NOT EXISTS {SCHEMA}")
-    session.run(f"CREATE TABLE IF NOT EXISTS {SCHEMA}.undo (number serial PRIMARY KEY, statement text NOT NULL)")
-    session.run(f"CREATE TABLE IF NOT EXISTS {SCHEMA}.notes (name text PRIMARY KEY, value text NOT NULL)")
-    session.run(
-        f"""CREATE OR REPLACE FUNCTION {SCHEMA}.refuse() RETURNS trigger LANGUAGE plpgsql AS $$
-        BEGIN
-          RAISE EXCEPTION 'cannot write to % here: another server takes its writes', TG_TABLE_NAME
-            USING ERRCODE = 'read_only_sql_transaction', HINT = 'Connect again, to the server that takes writes.';
-        END $$"""
+def own_schema(session: Session, *tables: str) -> None:
+    """Creates the migration's schema and any further tables in it. Only superusers can use that schema."""
+    tables += (
+        f"{SCHEMA}.undo (number serial PRIMARY KEY, statement text NOT NULL)",
+        f"{SCHEMA}.notes (name text PRIMARY KEY, value text NOT NULL)",
     )
+    created = "; ".join(f"CREATE TABLE IF NOT EXISTS {table}" for table in tables)
+    session.run(f"CREATE SCHEMA IF NOT EXISTS {SCHEMA}; {created}; {HIDE}")
+
+
+def dropping(schema: str) -> str:
+    """Returns the statements that drop a schema of the migration."""
+    return f"{MEMBERSHIP.format(schema=schema, action='DROP')}; DROP SCHEMA IF EXISTS {schema} CASCADE"
 
 
 def read_note(session: Session, name: str) -> str:
@@ -297,11 +332,13 @@ def read_note(session: Session, name: str) -> str:
     return "".join(value for (value,) in session.rows(f"SELECT value FROM {SCHEMA}.notes WHERE name = %s", (name,)))
 
 
+def noting(name: str, value: str) -> str:
+    return f"INSERT INTO {SCHEMA}.notes VALUES ({literal(name)}, {literal(value)}) ON CONFLICT (name) DO UPDATE SET value = excluded.value"
+
+
 def write_note(session: Session, name: str, value: str) -> None:
     own_schema(session)
-    session.run(
-        f"INSERT INTO {SCHEMA}.notes VALUES ({literal(name)}, {literal(value)}) ON CONFLICT (name) DO UPDATE SET value = excluded.value"
-    )
+    session.run(noting(name, value))
 
 
 def clock(session: Session) -> str:
@@ -334,8 +371,26 @@ def arrived(session: Session, way: Way, position: str, seconds: float, pause: fl
         time.sleep(pause)
 
 
-def lag_problem(session: Session, way: Way) -> str:
-    """Why the subscriber isn't there yet."""
+def worker_problems(way: Way) -> list[str]:
+    """Returns the last logged error of the subscription's workers, and the subscriber's functions that fail in a worker."""
+    found = []
+    try:
+        with sessions(way.subscriber) as (session,):
+            log = ""
+            with suppress(driver.Error):
+                log = "".join(bytes(tail).decode(errors="replace") for (tail,) in session.rows(LOG_TAIL))
+            workers = set(re.findall(rf'\[(\d+)\W.* worker for subscription "{way.name}"', log))
+            errors = [line for line, pid in re.findall(r"(?m)^(.*?\[(\d+)\W.*ERROR: .*)$", log) if pid in workers]
+            found += [f"The last error of replication there was: {line}." for line in errors[-1:]]
+            tables = [oid for (oid,) in session.rows("SELECT srrelid::int8 FROM pg_subscription_rel")]
+            found += search_path_problems(session, tables).values()
+    except DatabaseError as error:
+        found.append(str(error))
+    return found or [f"Check the PostgreSQL log of {way.subscriber}."]
+
+
+def lag_problem(session: Session, way: Way, examine: bool = True) -> str:
+    """Returns why the subscriber has not caught up. `examine` also queries the subscriber, which is too slow for the write pause."""
     there = slot(session, way)
     if not there:
         return (
@@ -343,9 +398,8 @@ def lag_problem(session: Session, way: Way) -> str:
         )
     if there["status"] == "lost":
         return f"{way.publisher} has removed WAL that was not replicated yet (max_slot_wal_keep_size). {way.remedy}"
-    if not there["active"]:
-        return f"{way.subscriber} is not replicating from {way.publisher}. It retries every 5 s. Check the PostgreSQL log of {way.subscriber}."
-    return f"{way.subscriber} is {there['behind_bytes']} bytes of WAL behind {way.publisher}."
+    state = f"{there['behind_bytes']} bytes of WAL behind" if there["active"] else "not replicating from"
+    return " ".join([f"{way.subscriber} is {state} {way.publisher}.", *(worker_problems(way) if examine else ())])
 
 
 def drop_slot(session: Session, way: Way) -> None:

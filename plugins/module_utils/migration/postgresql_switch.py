@@ -132,8 +132,7 @@ class Switch:
     def resume(self, source: Session, target: Session) -> None:
         """Continues after the first commit. The time at which an interrupted run opened the target is unknown, so the current time is used."""
         if is_closed(target):
-            secure(source, self.now.publisher, counterparts(source, self.then, published_tables(target, self.then)))
-            self.let_write(target)
+            self.let_write(source, target)
         elif not subscription(source, self.then).get("enabled"):
             self.note_opening(target)
         self.poolers.reload()
@@ -241,7 +240,7 @@ class Switch:
             # The first commit got through, so nobody can write until the second does. By another connection, as the leader may have changed.
             with sessions(self.now.subscriber) as (again,):
                 if is_closed(again):
-                    self.let_write(again)
+                    self.let_write(source, again)
 
     def end_idle(self, target: Session) -> None:
         """Sessions that began on the new side before it was opened can't write. A pooler there would go on using them."""
@@ -355,12 +354,11 @@ class Switch:
         if not arrived(source, self.now, mark(source), until - time.monotonic(), 0.003):
             raise Stopped(
                 f"The last changes were not replicated within {self.given['pause_seconds']} s. Nothing was changed. "
-                f"{lag_problem(source, self.now)}"
+                f"{lag_problem(source, self.now, examine=False)}"
             )
 
     def exchange(self, hold: Session, target: Session, tables: Sequence[Table]) -> None:
         """Closes one side and opens the other. The first commit decides; the second has nothing left to wait for."""
-        number = subscription(hold, self.then)["number"]
         advance_sequences(hold, target, self.pairs, self.given["sequence_reserve"])
         hold.run("; ".join(closing(hold, self.now.publisher, tables)))
         prove(hold, self.now.publisher, tables)
@@ -369,9 +367,7 @@ class Switch:
             target.run("SET LOCAL lock_timeout = 500")
             target.run("SET LOCAL deadlock_timeout = 100")
             target.run("; ".join([f"ALTER SUBSCRIPTION {self.now.name} DISABLE", *opening(target)]))
-            # What was committed there before came from here, and must not come back.
-            (position,) = target.rows("SELECT pg_current_wal_insert_lsn()::text")[0]
-            hold.rows(f"SELECT pg_replication_origin_advance('pg_{number}', '{position}')")
+            self.skip_copies(hold, target)
             hold.run("COMMIT")
         except BaseException:
             with contextlib.suppress(driver.Error):
@@ -380,8 +376,28 @@ class Switch:
         target.run("COMMIT")
         self.note_opening(target)
 
-    def let_write(self, target: Session) -> None:
-        """After a run that was killed between the two commits."""
+    def skip_copies(self, source: Session, target: Session) -> None:
+        """Starts the opposite direction after the target's commits so far, which came from the source."""
+        if not (prepared := subscription(source, self.then)):
+            raise Stopped(f"The subscription {self.then.name} no longer exists on {self.then.subscriber}.")
+        (position,) = target.rows("SELECT pg_current_wal_insert_lsn()::text")[0]
+        source.rows(f"SELECT pg_replication_origin_advance('pg_{prepared['number']}', '{position}')")
+
+    def let_write(self, source: Session, target: Session) -> None:
+        """Opens the target after an interruption has left both sides closed, once the target has all rows and sequence values."""
+        secure(source, self.now.publisher, counterparts(source, self.then, published_tables(target, self.then)))
+        # Opening disables a side's subscription. So a source that still subscribes was never opened, and has nothing to send.
+        if subscription(target, self.now).get("enabled") or not subscription(source, self.then).get("enabled"):
+            try:
+                self.checked += verify(self.now, self.then, self.given, True, data_only=True, rows=False)["says"]
+                require(source, self.now, self.given["wait_seconds"])
+                advance_sequences(source, target, sequence_pairs(source, target), self.given["sequence_reserve"])
+                self.skip_copies(source, target)
+            except Stopped as error:
+                raise Stopped(
+                    f"Both servers reject writes, because {self.now.subscriber} may lack data. {error} Remove the cause and "
+                    f"run this again, or switch back to {self.now.publisher}."
+                ) from error
         carefully(
             target,
             "allow writes on the target server",
@@ -460,6 +476,7 @@ def outlook(now: Way, then: Way, given: dict[str, Any]) -> dict[str, Any]:
         Poolers(given["poolers"]).require()
         behind = slot(source, now)
         if not behind.get("active"):
+            refuse_uncarried(now, given, data_only=True)
             raise Stopped(lag_problem(source, now))
         verify(now, then, given, repair=False, data_only=now.is_reverse)
         (oldest,) = source.rows(OLDEST)[0]

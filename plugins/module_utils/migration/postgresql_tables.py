@@ -27,9 +27,8 @@ SELECT relation.oid::int8, space.nspname::text, relation.relname::text, relation
 FROM pg_class AS relation JOIN pg_namespace AS space ON space.oid = relation.relnamespace
 WHERE relation.relkind IN ('r', 'p', 'f') AND NOT relation.relispartition
   AND space.nspname NOT IN ('information_schema', '{SAVED}') AND space.nspname !~ '^pg_'
-  AND (space.nspname <> '{SCHEMA}' OR space.nspname || '.' || relation.relname = '{ANCHOR}')
-  AND NOT EXISTS (SELECT FROM pg_depend AS depends WHERE depends.classid = 'pg_class'::regclass AND depends.objid = relation.oid
-                  AND depends.deptype = 'e')
+  AND CASE space.nspname WHEN '{SCHEMA}' THEN space.nspname || '.' || relation.relname = '{ANCHOR}' ELSE NOT EXISTS (
+    SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = relation.oid AND deptype = 'e') END
 ORDER BY 2, 3"""
 COLUMNS = """
 SELECT attrelid::int8, attname::text, format_type(atttypid, atttypmod), attnotnull, attgenerated <> '', atthasdef OR attidentity <> ''

@@ -20,6 +20,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgre
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_fence import is_closed
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_inventory import (
     is_readable,
+    search_path_entries,
     server_entries,
     table_entries,
     take,
@@ -78,6 +79,11 @@ UNION ALL SELECT 'foreign server', srvname::text, tableoid::int8, oid::int8 FROM
 UNION ALL SELECT 'schema', nspname::text, tableoid::int8, oid::int8 FROM pg_namespace"""
 IS_APPLICATION = f"SELECT 1 FROM pg_auth_members WHERE pg_get_userbyid(member) = %s AND roleid = to_regrole('{GROUP}')"
 ROLES = "SELECT rolname::text, rolcanlogin, rolsuper FROM pg_roles"
+BYPASSES = "SELECT 1 FROM pg_roles WHERE rolname = %s AND (rolsuper OR rolbypassrls)"
+#: The tables whose policies a role only escapes as a superuser or with BYPASSRLS.
+POLICED = """
+SELECT oid::regclass::text FROM pg_class WHERE COALESCE(pg_partition_root(oid)::oid, oid)::int8 = ANY(%s::int8[])
+  AND relrowsecurity AND (relforcerowsecurity OR NOT pg_has_role(%s::name, relowner, 'USAGE')) ORDER BY 1"""
 
 
 @dataclass(frozen=True)
@@ -185,6 +191,7 @@ class Plan:
             found += [Entry("server", "new", "blocking", problem) for problem in space_problems(cluster, size)]
             found += [*database_entries(scope, self.old), self.database_entry(), *table_entries(scope)]
             found += [*large_object_entries(scope, reverse=False), *foreign_replication_entries(scope)]
+            found += search_path_entries(scope, both=False)
             found += [
                 entry for entry in objects.entries(reverse=False) if entry.kind not in ("extension", "event trigger")
             ]
@@ -196,7 +203,8 @@ class Plan:
                 found.append(Entry("new database", identifier(self.name), "blocking", problem))
             found += [*self.locale_entries(cluster), *self.optional_entries(cluster)]
             try:
-                found += self.role_entries(Access(scope, objects).clients)
+                clients = Access(scope, objects).clients
+                found += [*self.role_entries(clients), *self.row_security_entries(scope, cluster, clients)]
             except Stopped as error:
                 found.append(Entry("server", "new", "blocking", str(error)))
         return found
@@ -249,6 +257,18 @@ class Plan:
                 yield self.scope.unless_left(kind, identifier(name), problem)
             else:
                 yield Entry(kind, identifier(name), "moved")
+
+    def row_security_entries(self, scope: Scope, cluster: Session, clients: list[str]) -> Iterator[Entry]:
+        """Yields an entry for each client that would see fewer rows on the new server."""
+        source, moved = scope.old.session, [scope.old.tables[name].oid for name in scope.paired]
+        for role in clients:
+            loses = source.rows(BYPASSES, (role,)) and not cluster.rows(BYPASSES, (self.target(role),))
+            if loses and (tables := [name for (name,) in source.rows(POLICED, (moved, role))]):
+                problem = (
+                    f"{identifier(role)} bypasses the row-level security of {', '.join(tables)} on the old server, but "
+                    f"{identifier(self.target(role))} lacks BYPASSRLS on the new server. Grant it, or remove the row-level security."
+                )
+                yield scope.unless_left("role", identifier(role), problem)
 
     def role_entries(self, clients: list[str]) -> Iterator[Entry]:
         for role in sorted(self.roles.keys() - self.old_roles.keys()):

@@ -21,6 +21,8 @@ FIXED_PAUSE_SECONDS = 0.15
 #: The pause copies the changes of about this period.
 LAST_ROUND_SECONDS = 0.1
 SCAN_SECONDS = 10
+#: The write rate is measured during the scan, and for at least this long.
+RATE_SECONDS = 1.0
 LENGTHS = {"list": "LLEN", "hash": "HLEN", "set": "SCARD", "zset": "ZCARD", "stream": "XLEN"}
 #: After one of these commands, the copier reads a whole key of that type again.
 WHOLE_KEY_COMMANDS = {
@@ -89,7 +91,7 @@ def _whole_keys(slowest: Mapping[str, float], calls: Mapping[str, int]) -> list[
 
 
 def _predict(client: Client, databases: Collection[int]) -> Entry:
-    found, calls = client.info(), _calls(client)
+    found, calls, began = client.info(), _calls(client), time.monotonic()
     counts = {number: int(found[f"db{number}"].split(",")[0][5:]) for number in databases if f"db{number}" in found}
     keys, read, items, size, streams = sum(counts.values()), 0, 0.0, 0.0, 0.0
     slowest: dict[str, float] = {}
@@ -103,11 +105,13 @@ def _predict(client: Client, databases: Collection[int]) -> Entry:
             streams + sizes.streams * factor,
         )
         slowest |= {kind: max(seconds, slowest.get(kind, 0)) for kind, seconds in sizes.slowest.items()}
-    writes = sum(calls[name] for name in client.listed("ACL", "CAT", "write")) / max(int(found["uptime_in_seconds"]), 1)
+    time.sleep(max(began + RATE_SECONDS - time.monotonic(), 0))
+    recent, seconds = _calls(client) - calls, time.monotonic() - began
+    writes = sum(recent[name] for name in client.listed("ACL", "CAT", "write")) / seconds
     pause = FIXED_PAUSE_SECONDS + _seconds(min(keys, writes * LAST_ROUND_SECONDS), 0, 0)
     basis = (
         f"Basis: {keys:,} keys with {items:,.0f} items in collections and {size / (1 << 20):,.0f} MiB "
-        f"({min(read, keys):,} keys were measured), and an average of {writes:,.0f} writes per second. The copier handles about "
+        f"({min(read, keys):,} keys were measured), and currently {writes:,.0f} writes per second. The copier handles about "
         f"{KEYS_PER_SECOND:,} keys, {ITEMS_PER_SECOND:,} items or {BYTES_PER_SECOND >> 20} MiB per second, "
         "and more if the new Redis is not older than the old server."
     )

@@ -1,5 +1,5 @@
 ---
-# Runs __migration_postgresql_call ({step, back, check}) for each database, and stops at the first failure.
+# Runs __migration_postgresql_call ({step, back, check}) for each database, and stops at the first failure. `append` keeps the last result.
 - name: Validate migration_postgresql_databases
   ansible.builtin.assert:
     that:
@@ -30,6 +30,7 @@
 - name: Reset the result of the PostgreSQL step
   ansible.builtin.set_fact:
     __migration_result: {done: true, says: [], evidence: {}, inventory: [], reserved: []}
+  when: not __migration_postgresql_call.append | default(false)
 
 - name: Run the PostgreSQL step for each database
   ansible.builtin.include_tasks: database.yml

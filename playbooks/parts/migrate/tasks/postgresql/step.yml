@@ -21,6 +21,11 @@
       ansible.builtin.debug:
         msg: "{{ __migration_result.says }}"
 
+- name: Remove what an interrupted rehearsal of the rollback has left
+  ansible.builtin.include_tasks: databases.yml
+  vars: {__migration_postgresql_call: {step: rehearse, back: true, check: false}}
+  when: migration_step.name == 'copy' and __migration_back
+
 - name: Run or roll back step {{ migration_step.id }}
   ansible.builtin.include_tasks: databases.yml
   vars:
@@ -28,3 +33,9 @@
       step: "{{ 'compare' if migration_step.name == 'confirm' else migration_step.name }}"
       back: "{{ __migration_back }}"
       check: false
+
+# A slot waits for all running transactions, so no database may still be copying.
+- name: Rehearse the rollback of all databases
+  ansible.builtin.include_tasks: databases.yml
+  vars: {__migration_postgresql_call: {step: rehearse, back: false, check: false, append: true}}
+  when: migration_step.name == 'copy' and not __migration_back and __migration_result.done and not ansible_check_mode
