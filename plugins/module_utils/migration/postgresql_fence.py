@@ -94,7 +94,7 @@ def entrances(session: Session, tables: Sequence[Table]) -> list[str]:
 
 
 def is_closed(session: Session) -> bool | None:
-    """Whether the migration has closed this server; None if it never did. Only `prove` shows that the fence is complete."""
+    """Returns whether the migration has closed this server; None if it never did. Only `prove` shows that the fence is complete."""
     note = read_note(session, SIDE)
     return note == "closed" if note else session.rows(CLOSED_WITHOUT_NOTE)[0][0]
 

@@ -21,7 +21,7 @@
       ansible.builtin.debug:
         msg: "{{ __migration_result.says }}"
 
-- name: Remove what an interrupted rehearsal of the rollback has left
+- name: Drop the slot and subscription of an interrupted rehearsal
   ansible.builtin.include_tasks: databases.yml
   vars: {__migration_postgresql_call: {step: rehearse, back: true, check: false}}
   when: migration_step.name == 'copy' and __migration_back
