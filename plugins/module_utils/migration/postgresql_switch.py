@@ -389,8 +389,9 @@ class Switch:
         # Opening disables a side's subscription. So a source that still subscribes was never opened, and has nothing to send.
         if subscription(target, self.now).get("enabled") or not subscription(source, self.then).get("enabled"):
             try:
-                self.checked += verify(self.now, self.then, self.given, True, data_only=True, rows=False)["says"]
                 require(source, self.now, self.given["wait_seconds"])
+                # A run that has paused the writes itself has compared the rows already.
+                self.checked += verify(self.now, self.then, self.given, True, True, rows=self.shape is None)["says"]
                 advance_sequences(source, target, sequence_pairs(source, target), self.given["sequence_reserve"])
                 self.skip_copies(source, target)
             except Stopped as error:
