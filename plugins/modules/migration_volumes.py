@@ -11,13 +11,14 @@ author: SutazAI platform team (@sutazai)
 description:
   - Runs one step of the migration's component C(volumes) on a Swarm node, with rsync over SSH.
   - The old host records which side of each volume is in use. A volume that is already on the side O(to) is left unchanged.
+  - Before the module overwrites files with which the application has run, it copies them to another directory on their host.
 requirements: [rsync 3.2.4 or later on both hosts, ssh]
 extends_documentation_fragment: [sutazai.platform.swarm]
 options:
   step:
     description:
       - V(key) creates the node's SSH key.
-      - V(copy) copies while the source is in use. V(compare) does the same, and reads every file on both sides.
+      - V(copy) copies while the source is in use. V(compare) does the same, and reads every file on both sides. Before a move, both rehearse a rollback.
       - V(catch_up) copies the changes since V(compare). V(switch) also compares them, and no container may use the volumes meanwhile.
       - V(end) checks that the old copies are unchanged, and deletes the node's records. V(remove) deletes the node's copies.
     type: str
@@ -57,6 +58,10 @@ options:
     description: Whether to continue if the old copy has changed since the switch, or if the node's directory is another one.
     type: bool
     default: false
+  keep_files:
+    description: Whether to keep a copy of the files that a rollback or a repeated move overwrites.
+    type: bool
+    default: true
   root:
     description: Mount point of the replicated volumes.
     type: path
@@ -90,9 +95,9 @@ says:
 """
 
 import os
-import shutil
 import subprocess
 import time
+from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -102,7 +107,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.sutazai.platform.plugins.module_utils.migration import volume_manifest
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.stopped import Stopped
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.volume_link import Link, public_key
-from ansible_collections.sutazai.platform.plugins.module_utils.migration.volume_move import Volume
+from ansible_collections.sutazai.platform.plugins.module_utils.migration.volume_move import HOST, Volume, rehearse
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import (
     CONNECTION_ARGUMENTS,
     Engine,
@@ -136,26 +141,28 @@ def each(work: Callable[[Volume], Result], volumes: Sequence[Volume]) -> list[Re
         return list(pool.map(work, volumes))
 
 
-def require_space(volumes: Sequence[Volume]) -> None:
-    def missing(volume: Volume) -> int:
-        copied = volume_manifest.size(volume.scan("new")) if volume.is_copy and volume.path.exists() else 0
-        return max(volume_manifest.size(volume.scan("old")) - copied, 0)
-
-    needed: dict[int, int] = {}
-    for volume, size in zip(volumes, each(missing, volumes), strict=True):
-        place = next(parent for parent in volume.path.parents if parent.exists())
-        total = needed[place.stat().st_dev] = needed.get(place.stat().st_dev, 0) + size
-        disk = shutil.disk_usage(place)
-        if size and total > disk.free - RESERVE * disk.total:
+def require_space(volumes: Sequence[Volume], elsewhere: int, check_mode: bool) -> None:
+    """Raises if a disk is too small. `elsewhere` is the size of the other nodes' volumes, which a rollback also keeps."""
+    try:
+        needs = [need for found in each(Volume.needs, volumes) for need in found]
+    except Stopped as error:
+        if check_mode and "is unknown" in str(error):  # check mode has not updated an earlier release's server
+            return
+        raise
+    needed: Counter[tuple[str, int]] = Counter()
+    for side, (place, device, free, total), size in [*needs, *((*need[:2], elsewhere) for need in needs[-1:])]:
+        needed[side, device] += size
+        if size and needed[side, device] > free - RESERVE * total:
             raise Stopped(
-                f"The volumes need at least {total / 1e9:.1f} GB more on the disk of {place}, which has "
-                f"{disk.free / 1e9:.1f} GB free and must keep {RESERVE:.0%}. Enlarge that disk."
+                f"The volumes and their copies for a rollback need at least {needed[side, device] / 1e9:.1f} GB more "
+                f"in {place} on the {HOST[side]}. That disk has {free / 1e9:.1f} GB free, and must keep {RESERVE:.0%}. "
+                "Enlarge that disk, or mount another one. To keep no such copies, set migration_volumes_keep_files to false."
             )
 
 
 def run(given: Mapping[str, Any], check_mode: bool) -> dict[str, Any]:
     step, directory, began = given["step"], Path(given["directory"]), time.monotonic()
-    had_key = (directory / "key").exists()
+    had_key, keeps = (directory / "key").exists(), given.get("keep_files", True)
     if check_mode and not had_key:
         return {"changed": True, "says": ["The volumes were not checked, because this node has no key yet."]}
     if step == "key":
@@ -167,6 +174,8 @@ def run(given: Mapping[str, Any], check_mode: bool) -> dict[str, Any]:
         for pair in given["volumes"]
         if pair["key"] in states or not check_mode  # the server does not know a new volume yet
     ]
+    for volume in volumes:
+        volume.keeps = keeps
     pending = volumes if step in ("end", "remove") else [volume for volume in volumes if volume.side != given["to"]]
     if step not in ("catch_up", "switch"):
         each(lambda volume: volume.check(given["accept_loss"], retiring=step == "end"), pending)
@@ -174,17 +183,20 @@ def run(given: Mapping[str, Any], check_mode: bool) -> dict[str, Any]:
         raise Stopped(
             f"The old host has the current files of {', '.join(unmoved)}. Roll back to phase 1, and migrate again."
         )
-    if step in ("copy", "compare") and given["to"] == "new":
-        require_space(pending)
+    if step in ("copy", "compare"):
+        others = states.keys() - {volume.key for volume in pending} if given["to"] == "new" and keeps else set()
+        require_space(pending, sum(states[key].get("bytes", 0) for key in others), check_mode)
     says = [
         f"{volume.path} has files from before the forced rollback, which were not copied back to {volume.name}."
         for volume in volumes
         if (step, given["to"]) == ("compare", "old") and volume.side == "old" and volume.token and not volume.is_copy
     ]
+    if check_mode and step == "compare":
+        says += [line for volume in pending if volume.side == "new" for line in volume.deletions(volume.scan("new"))]
     if check_mode or not pending:
         return {"changed": bool(pending), "says": says}
     if step == "end":
-        each(Volume.forget, pending)
+        each(Volume.end, pending)
     elif step == "remove":
         says += [line for lines in each(Volume.remove, pending) for line in lines]
     elif step in ("catch_up", "switch"):
@@ -193,15 +205,19 @@ def run(given: Mapping[str, Any], check_mode: bool) -> dict[str, Any]:
         if step == "catch_up":
             each(Volume.catch_up, pending)
         else:
-            count = sum(each(Volume.switch, pending))
-            says.append(f"Copied and compared {count} changed files in {time.monotonic() - began:.1f} s.")
+            counts, messages = zip(*each(Volume.switch, pending), strict=True)
+            says.append(f"Copied and compared {sum(counts)} changed files in {time.monotonic() - began:.1f} s.")
+            says += [line for lines in messages for line in lines]
     else:
+        if given["to"] == "new":
+            rehearse(link, directory)
         says += [line for volume in pending for line in volume.claim()]
         found = each(lambda volume: volume.copy_ahead(compare=step == "compare"), pending)
         says.append(
             f"{'Compared' if step == 'compare' else 'Copied'} {', '.join(volume.name for volume in pending)}: "
             f"{sum(map(volume_manifest.size, found)) / 1e6:.0f} MB in {sum(map(len, found))} files, in {time.monotonic() - began:.1f} s."
         )
+        says += [line for volume, latest in zip(pending, found, strict=True) for line in volume.deletions(latest)]
     return {"changed": True, "says": says}
 
 
@@ -218,6 +234,7 @@ def main() -> None:
             "port": {"type": "int", "default": 7022},
             "host_key": {"type": "str", "default": "", "no_log": False},
             "accept_loss": {"type": "bool", "default": False},
+            "keep_files": {"type": "bool", "default": True},
             "root": {"type": "path", "default": "/srv/sutazai-volumes"},
         },
         supports_check_mode=True,

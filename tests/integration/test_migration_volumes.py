@@ -23,6 +23,11 @@ while [ "$1" != old ]; do shift; done
 shift
 SSH_ORIGINAL_COMMAND="$*" exec {python} -IS {server} {directory}
 """
+#: Debian's 3.2.7-1+deb12u6 fails with this option.
+RSYNC = """#!/bin/sh
+case "$*" in *--delete-missing-args* | $REJECTED) exit 2 ;; esac
+exec {rsync} "$@"
+"""
 ODD_NAMES = ["#comment", ";also", "line\nbreak", "-rf", os.fsdecode(b"latin-\xe4"), "a b*[x]"]
 
 
@@ -58,7 +63,9 @@ def sides(tmp_path, monkeypatch):
     (tmp_path / "ssh").write_text(
         SSH.format(python=sys.executable, server=volume_server.__file__, directory=found.server)
     )
-    (tmp_path / "ssh").chmod(0o755)
+    (tmp_path / "rsync").write_text(RSYNC.format(rsync=shutil.which("rsync")))
+    for name in ("ssh", "rsync"):
+        (tmp_path / name).chmod(0o755)
     monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
     monkeypatch.setattr(os.path, "ismount", lambda _path: True)
     monkeypatch.setattr(migration_volumes, "RESERVE", 0)
@@ -151,8 +158,11 @@ def test_a_repeated_step_does_not_overwrite_the_side_in_use(sides):
 
 def test_the_old_copy_is_read_only_while_it_is_in_use(sides):
     sides.run("copy")
+    link = Link(sides.directory / "node", "old", 1, "")
     with pytest.raises(Stopped, match="read only"):
-        Link(sides.directory / "node", "old", 1, "").rsync(f"{sides.new}/", "old::key/")
+        link.rsync(f"{sides.new}/", "old::key/")
+    with pytest.raises(Stopped, match="delete key is unknown"):
+        link.request("delete", "key", content=b"kept")
 
 
 def test_a_write_to_the_old_copy_blocks_the_rollback_and_the_retirement(sides):
@@ -216,3 +226,63 @@ def test_a_disk_that_is_too_small_gets_no_copy(sides, monkeypatch):
     with pytest.raises(Stopped, match="Enlarge that disk"):
         sides.run("copy")
     assert os.listdir(sides.new) == ["from the first start"]
+
+
+def test_a_rollback_without_space_for_the_old_files_needs_consent(sides, monkeypatch):
+    sides.move("new")
+    (sides.new / "deleted").unlink()
+    monkeypatch.setattr(migration_volumes, "RESERVE", 1)
+    with pytest.raises(Stopped, match="server-kept on the old host"):
+        sides.run("compare", "old")
+    assert sides.run("compare", "old", check=True, keep_files=False)["says"][0].startswith("The rollback deletes 1 ")
+    assert (sides.old / "deleted").exists()
+    assert sides.run("compare", "old", keep_files=False)["says"][1].endswith("No copy of them is kept.")
+
+
+def test_phase_1_finds_an_old_host_that_cannot_receive_files(sides, monkeypatch):
+    before = content(sides.old), content(sides.new)
+    monkeypatch.setenv("REJECTED", "*--files-from*old::*/")
+    with pytest.raises(Stopped, match="could not return"):
+        sides.run("copy")
+    assert (content(sides.old), content(sides.new)) == before
+
+
+@pytest.mark.parametrize("steps", [["compare", "catch_up", "switch"], ["switch"]])
+@pytest.mark.parametrize(("to", "source"), [("old", "new"), ("new", "old")])
+def test_the_overwritten_files_stay_until_the_retirement(sides, to, source, steps):
+    for side in ["new", source]:
+        sides.move(side)
+    target, before = getattr(sides, to), content(getattr(sides, to))
+    shutil.rmtree(getattr(sides, source) / "dir")
+    (getattr(sides, source) / "deleted").unlink()
+    (getattr(sides, source) / "a/x").chmod(0o600)
+    said = [sides.run(step, to) for step in steps][-1]["says"][1]
+    (target / "kept").write_text("in place")
+    kept = said.split()[-1].removesuffix(".")
+    assert "deletes 2 files" in said
+    assert content(kept) == before
+    sides.move("new")
+    sides.run("end")
+    assert os.path.exists(kept) == (to == "old")
+
+
+def test_a_forced_rollback_undoes_an_unfinished_one(sides):
+    sides.move("new")
+    before = content(sides.old)
+    change_everything(sides.new)
+    for step in ("compare", "catch_up", "compare"):
+        sides.run(step, "old")
+    volume_server.Server(sides.server).force()
+    assert content(sides.old) == before
+    assert next(sides.directory.glob("server-kept/key/*-unfinished/same size")).read_text() == "SAME SIZE"
+
+
+@pytest.mark.parametrize("incomplete", [False, True])
+def test_the_previous_releases_records_allow_a_rollback(sides, incomplete):
+    sides.move("new")
+    server = volume_server.Server(sides.server)
+    state = {key: server.states()["key"][key] for key in ("name", "side", "token", "since", "digest")}
+    server.save("key", {**state, "incomplete": incomplete})
+    shutil.rmtree(sides.new / "dir")
+    assert "deletes 1 files" in sides.move("old")["says"][1]
+    assert content(sides.old) == content(sides.new)

@@ -12,8 +12,8 @@ from typing import Any
 
 from . import volume_manifest
 from .stopped import Stopped
+from .volume_server import PRESERVE, REHEARSAL
 
-PRESERVE = ("--archive", "--hard-links", "--acls", "--xattrs", "--sparse", "--numeric-ids", "--modify-window=-1")
 #: rsync's exit codes after a file has shrunk or vanished while it was read. The first one also reports other errors.
 PARTIAL, VANISHED = 23, 24
 ATTEMPTS = 3
@@ -70,7 +70,8 @@ class Link:
         return dict(json.loads(self.request("states")))
 
     def save(self, key: str, state: dict[str, Any]) -> None:
-        self.request("save", key, content=json.dumps(state).encode())
+        if key != REHEARSAL:
+            self.request("save", key, content=json.dumps(state).encode())
 
     def scan(self, key: str, flush: bool) -> volume_manifest.Manifest:
         return volume_manifest.parse(self.request("scan", key, *["flush"] * flush))
@@ -79,7 +80,7 @@ class Link:
         self, source: str, target: str, *options: str, paths: Sequence[bytes] | None = None, live: bool = False
     ) -> list[str]:
         """Returns rsync's output. With `live`, programs may write to the source meanwhile."""
-        listed = () if paths is None else ("--files-from=-", "--from0", "--delete-missing-args", "--force")
+        listed = () if paths is None else ("--files-from=-", "--from0", "--force", *["--ignore-missing-args"] * live)
         command = ["rsync", f"--rsh={shlex.join(self.ssh)}", *PRESERVE, *listed, *options, source, target]
         names = b"".join(b"./%s\0" % path for path in paths or ())  # rsync skips names that start with # or ;
         for _attempt in range(ATTEMPTS if live else 1):

@@ -6,10 +6,12 @@ copy during the stop reads only the files that have changed since.
 
 from __future__ import annotations
 
+import json
 import math
 import os
 import secrets
 import shutil
+import tempfile
 import time
 from pathlib import Path
 from typing import Any
@@ -23,6 +25,7 @@ from .volume_link import Link
 from .volume_manifest import Manifest
 
 OTHER = {"old": "new", "new": "old"}
+HOST, ACTION = {"old": "old host", "new": "platform"}, {"old": "rollback", "new": "move"}
 ACCEPT = "-e migration_volumes_accept_loss=true"
 FORCE = "sutazai.platform.migrate.force_rollback"
 
@@ -33,6 +36,7 @@ class Volume:
     def __init__(self, link: Link, key: str, name: str, path: Path, records: Path, state: dict[str, Any]) -> None:
         self.link, self.key, self.name, self.path, self.records, self.state = link, key, name, path, records, state
         self.places = {"old": f"old::{key}/", "new": f"{path}/"}
+        self.keeps = True
 
     @property
     def side(self) -> str:
@@ -107,32 +111,79 @@ class Volume:
         durable.write(self.records / "token", self.state["token"], 0o600)
         return [f"The earlier files of {self.path} are now in {kept}."] if kept and os.listdir(kept) else []
 
+    @property
+    def must_keep(self) -> bool:
+        """Whether the target has the files with which the application last ran there, and no copy of them yet."""
+        return "since" in self.state and self.state.get("kept") is None
+
+    def needs(self) -> list[tuple[str, tuple[str, int, int, int], int]]:
+        """Returns the side, the disk and the bytes of each thing that a copy and its rollback add."""
+        target, has_copy = OTHER[self.side], (self.is_copy or self.side == "new") and self.path.exists()
+        size = {"old": manifests.size(self.scan("old")), "new": manifests.size(self.scan("new")) if has_copy else 0}
+        old, kept = json.loads(self.link.request("disks", self.key))
+        new, growth = volume_server.disk(self.path.parent), max(size[self.side] - size[target], 0)
+        copy = size[target] * (self.keeps and self.must_keep)
+        if target == "old":
+            return [("old", old, growth * self.keeps), ("old", kept, copy)]
+        return [("new", new, growth + copy), ("old", kept, size["old"] * self.keeps)]
+
+    def _open_target(self) -> None:
+        """Keeps a copy of the target's files before the first write, and marks the old side as being written."""
+        target, changes = OTHER[self.side], {}
+        if self.must_keep:
+            durable.write(self.records / "before", manifests.dump(self.scan(target)), 0o600)
+            if not self.keeps:
+                changes["kept"] = ""
+            elif target == "new":
+                changes["kept"] = volume_server.keep(str(self.path), self.records / "earlier")
+            else:
+                changes["kept"] = self.link.request("keep", self.key).decode()
+                # An earlier release's unfinished rollback has already mixed the files of both sides.
+                changes["restore"] = "" if self.state["incomplete"] else changes["kept"]
+        self._save(**changes, **({"digest": "", "incomplete": True} if target == "old" else {}))
+
+    def deletions(self, latest: Manifest) -> list[str]:
+        """Returns a message on what the copy of `latest` deletes from the side on which the application ran before."""
+        if "since" not in self.state:
+            return []
+        target, record = OTHER[self.side], self.records / "before"
+        before = manifests.parse(record.read_bytes()) if record.exists() and not self.must_keep else self.scan(target)
+        count = sum(path not in latest for path, file in before.items() if not file.is_directory)
+        kept = self.state.get("kept")
+        place = "" if kept is None else f" The earlier files are in {kept}." if kept else " No copy of them is kept."
+        return [f"The {ACTION[target]} deletes {count} files of {self.name} on the {HOST[target]}.{place}"]
+
     def copy_ahead(self, compare: bool) -> Manifest:
         """Copies while the source is in use. With `compare`, every file is read on both sides."""
         source, target = self.side, OTHER[self.side]
         places = self.places[source], self.places[target]
         self.records.mkdir(mode=0o700, parents=True, exist_ok=True)
         (self.records / "manifests").unlink(missing_ok=True)
-        if target == "old":
-            self._save(digest="", incomplete=True)
+        self._open_target()
         found = {source: self.scan(source, flush=True)}
+        self._save(bytes=manifests.size(found[source]))
         self.link.rsync(*places, "--delete", *["--checksum"] * compare, live=True)
         if compare:
             self._record({**found, target: self.scan(target, flush=True)})
         return found[source]
 
     def _copy_changes(self, live: bool) -> tuple[Manifest, list[bytes]]:
-        """Copies what has changed since the last comparison or copy. Returns the source's manifest and the copied paths."""
+        """Copies what has changed since the last comparison or copy. Returns the source's manifest and the copied or deleted paths."""
         source, target = self.side, OTHER[self.side]
         earlier, latest = self._manifests(), self.scan(source, flush=live)
-        if target == "old":
-            self._save(digest="", incomplete=True)
         earlier[target] = earlier[target] or self.scan(target)
         changed = manifests.changed(latest, earlier[source], earlier[target])
         if paths := [path for path in changed if path]:
             places = self.places[source], self.places[target]
+            self._open_target()
             (self.records / "manifests").unlink(missing_ok=True)
-            self.link.rsync(*places, "--ignore-times", "--fsync", paths=paths, live=live)
+            deleted = [path for path in paths if path not in latest]
+            if target == "new":
+                volume_server.delete(str(self.path), deleted)
+            elif deleted:
+                self.link.request("delete", self.key, content=b"\0".join(deleted))
+            if copied := [path for path in paths if path in latest]:
+                self.link.rsync(*places, "--ignore-times", "--fsync", paths=copied, live=live)
         self._record({source: latest, target: manifests.after_copy(latest, earlier[target], set(changed))})
         return latest, paths
 
@@ -144,13 +195,13 @@ class Volume:
         if self.side == "new":
             self._save(digest=manifests.digest(self.scan("old")))
 
-    def switch(self) -> int:
-        """Copies and compares the changes while no container runs. Returns their number."""
+    def switch(self) -> tuple[int, list[str]]:
+        """Copies and compares the changes while no container runs. Returns their number, and messages."""
         source, target = self.side, OTHER[self.side]
         places = self.places[source], self.places[target]
         latest, paths = self._copy_changes(live=False)
-        if paths and (
-            different := self.link.rsync(*places, "--dry-run", "--checksum", "--itemize-changes", paths=paths)
+        if (copied := [path for path in paths if path in latest]) and (
+            different := self.link.rsync(*places, "--dry-run", "--checksum", "--itemize-changes", paths=copied)
         ):
             (self.records / "manifests").unlink()
             raise Stopped(
@@ -160,13 +211,19 @@ class Volume:
         self.link.rsync(*places, "--exclude=*")  # the attributes of the volume's own directory
         if not self.is_copy:  # the operator has accepted another directory
             durable.write(self.records / "token", self.state["token"], 0o600)
+        says = [] if self.must_keep else self.deletions(latest)
+        self.state = {**self.state, "kept": None, "restore": ""}
         self._save(side=target, since=now(), incomplete=False, digest=manifests.digest(latest) * (source == "old"))
-        return len(paths)
+        return len(paths), says
 
     def forget(self) -> None:
-        """After the retirement, the directory is an ordinary volume."""
-        for name in ("manifests", "token"):
-            (self.records / name).unlink(missing_ok=True)
+        """Deletes the node's records, which makes the directory an ordinary volume."""
+        volume_server.delete(str(self.records), [b"manifests", b"before", b"token"])
+
+    def end(self) -> None:
+        """Also deletes the platform's files from before a repeated move."""
+        self.forget()
+        volume_server.delete(str(self.records), [b"earlier"])
 
     def remove(self) -> list[str]:
         """Deletes the copy, and restores the files from before the migration."""
@@ -186,3 +243,24 @@ class Volume:
             original.rename(self.path)
         self.path.mkdir(parents=True, exist_ok=True)
         return says
+
+
+def rehearse(link: Link, directory: Path) -> None:
+    """Rolls back a scratch volume with a changed and a deleted file, in the same way as the application's volumes."""
+    with tempfile.TemporaryDirectory(dir=directory) as scratch:
+        path, state = Path(scratch, "files"), {"side": "new", "token": "-", "since": now(), "incomplete": False}
+        volume = Volume(link, volume_server.REHEARSAL, "the rehearsal", path, Path(scratch, "records"), state)
+        path.mkdir()
+        for name in ("changed", "deleted"):
+            (path / name).write_bytes(b"before")
+        try:
+            link.request("reset")
+            volume.copy_ahead(compare=True)
+            (path / "deleted").unlink()
+            (path / "changed").write_bytes(b"after")
+            volume.switch()
+            if volume.scan("old").keys() != {b"", b"changed"}:
+                raise Stopped("The old host has other files than this node.")
+            link.request("reset")
+        except Stopped as error:
+            raise Stopped(f"The volumes could not return, because a rollback of test files failed. {error}") from error

@@ -81,8 +81,9 @@
   ansible.builtin.set_fact:
     __migration_moved:
       done: true
-      says: ["The application now runs on the {{ 'old host' if __migration_back else 'platform' }}. It was stopped for {{ __seconds }} s."]
+      says: "{{ [__says] + __migration_copies.results | default([]) | map(attribute='says') | flatten }}"
       evidence: {pause_seconds: "{{ __seconds }}"}
   vars:
+    __says: The application now runs on the {{ 'old host' if __migration_back else 'platform' }}. It was stopped for {{ __seconds }} s.
     __seconds: "{{ (now().timestamp() - __migration_stop_began | float) | round(1) }}"
   when: not ansible_check_mode

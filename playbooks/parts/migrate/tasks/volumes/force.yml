@@ -25,7 +25,9 @@
         {%- set lines = [] -%}
         {%- set output = __migration_volume_states.stdout | default('') -%}
         {%- for state in (output | from_json if output.startswith('{') else {}).values() if state.side == 'new' -%}
-        {%- set _ = lines.append(state.name ~ (' has an unfinished copy from the platform, so its files may not fit together.' if state.incomplete
-                                               else ' lacks all changes since ' ~ state.since ~ '.')) -%}
+        {%- set _ = lines.append(state.name ~ (' has an unfinished copy from the platform, so its files may not fit together.'
+                    if state.incomplete and not state.restore | default('') else ' lacks all changes since ' ~ state.since ~ '.')) -%}
+        {%- set _ = lines.append('Its files return from ' ~ state.restore ~ ', and those of the unfinished rollback move to ' ~ state.restore ~ '-unfinished.')
+                    if state.restore | default('') -%}
         {%- endfor -%}
         {{ lines or ['The old host has the current files of all volumes.'] }}

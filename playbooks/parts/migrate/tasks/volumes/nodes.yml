@@ -11,6 +11,7 @@
     port: "{{ __migration_volumes_port }}"
     host_key: "{{ __migration_keys.results[0].public_key | default('') }}"
     accept_loss: "{{ migration_volumes_accept_loss | default(false) | bool }}"
+    keep_files: "{{ migration_volumes_keep_files | default(__migration_volumes_host.migration_volumes_keep_files) | default(true) | bool }}"
   delegate_to: "{{ item.key }}"
   loop: "{{ __migration_volumes_by_node | dict2items }}"
   loop_control: {label: "{{ item.key }}"}
