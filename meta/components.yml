@@ -122,7 +122,7 @@ components:
           - {held_by: [consul], ports: [8300], group: consul_servers, purpose: RPC, sources: [all], tls: true, auth: host certificate}
           - {ports: [8600], protocols: [tcp, udp], group: consul_servers, purpose: DNS, sources: [all]}
           - {held_by: [consul], ports: [8302], group: consul_servers}
-        units: [consul, consul-dns, consul-dns-failover, consul-dns-scope, consul-snapshot, systemd-resolved, dnsmasq, unbound]
+        units: [consul, consul-dns, consul-dns-failover, consul-dns-resolver, consul-dns-scope, consul-snapshot, systemd-resolved, dnsmasq, unbound]
         metrics: [consul]
         packages: ["consul*"]
         drain_steps: {drain: 90}

@@ -22,6 +22,11 @@ options:
     description: Consul's data directory.
     type: path
     default: /var/lib/consul
+  forwarding:
+    description: Whether to report what keeps the host from using the local DNS forwarder as a problem.
+    type: bool
+    default: false
+    version_added: "0.3.0"
 attributes:
   check_mode: {support: full, description: The module is read-only.}
   diff_mode: {support: none, description: The module makes no changes.}
@@ -53,6 +58,17 @@ bypasses_stub:
   returned: always
   type: bool
   version_added: "0.3.0"
+needs_forwarder:
+  description: Whether a program other than systemd-resolved may write C(/etc/resolv.conf).
+  returned: always
+  type: bool
+  version_added: "0.3.0"
+dhcp_hook_directories:
+  description: The hook directories of the installed DHCP clients.
+  returned: always
+  type: list
+  elements: str
+  version_added: "0.3.0"
 forwarder_installed:
   description: Whether dnsmasq is installed.
   returned: always
@@ -74,14 +90,30 @@ problems:
 
 import glob
 import os
-from pathlib import Path
+import socket
+from collections.abc import Iterator
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.sutazai.platform.plugins.module_utils.consul.host import (
+    HEADER,
     host_problems,
     keyring_state,
+    read,
     resolver_layout,
 )
+
+RESOLV_CONF, DHCLIENT_HOOKS = "/etc/resolv.conf", "/etc/dhcp/dhclient-enter-hooks.d"
+
+
+def forwarder_problems() -> Iterator[str]:
+    remedy = "or set consul_dns_forwarding to false and forward .consul queries to 127.0.0.1:8600 yourself."
+    if os.path.exists(RESOLV_CONF) and not os.access(RESOLV_CONF, os.W_OK) and HEADER not in read(RESOLV_CONF):
+        yield f"{RESOLV_CONF} is read-only, so .consul names would not resolve. Make it writable (chattr -i), {remedy}"
+    if not os.path.exists("/etc/systemd/system/consul-dns.service"):
+        try:
+            socket.create_server(("127.0.0.1", 53)).close()
+        except OSError as error:
+            yield f"The DNS forwarder cannot listen on 127.0.0.1:53: {error}. Stop the host's own DNS server, {remedy}"
 
 
 def main() -> None:
@@ -89,6 +121,7 @@ def main() -> None:
         argument_spec={
             "gossip_key": {"type": "str", "required": True, "no_log": True},
             "data_directory": {"type": "path", "default": "/var/lib/consul"},
+            "forwarding": {"type": "bool", "default": False},
         },
         supports_check_mode=True,
     )
@@ -101,15 +134,19 @@ def main() -> None:
     problems = host_problems(
         state, os.path.exists(os.path.join(serf, "local.snapshot")), module.params["data_directory"]
     )
-    resolv_conf = Path("/etc/resolv.conf")
+    layout = resolver_layout(
+        os.path.realpath(RESOLV_CONF),
+        read(RESOLV_CONF),
+        resolved_runs=module.run_command(["systemctl", "is-active", "--quiet", "systemd-resolved"])[0] == 0,
+        old_dhclient=os.path.exists("/sbin/dhclient") and not os.path.exists(f"{DHCLIENT_HOOKS}/resolved-enter"),
+    )
+    if module.params["forwarding"] and layout["needs_forwarder"]:
+        problems += forwarder_problems()
     module.exit_json(
         changed=False,
         keyring=state,
-        **resolver_layout(
-            str(resolv_conf.resolve()),
-            resolv_conf.read_text(encoding="utf-8", errors="replace") if resolv_conf.exists() else "",
-            resolved_runs=module.run_command(["systemctl", "is-active", "--quiet", "systemd-resolved"])[0] == 0,
-        ),
+        **layout,
+        dhcp_hook_directories=list(filter(os.path.isdir, [DHCLIENT_HOOKS, "/usr/lib/dhcpcd/dhcpcd-hooks"])),
         forwarder_installed=os.path.exists("/usr/sbin/dnsmasq"),
         package_lists=bool(glob.glob("/var/lib/apt/lists/*_Packages*")),
         healthy=not problems,

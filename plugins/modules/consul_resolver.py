@@ -13,7 +13,7 @@ description:
   - Sends the host's DNS queries to the local DNS forwarder, so that Consul service names resolve. Moves the name
     servers from C(/etc/resolv.conf) to a separate file and sets 127.0.0.1 as the only name server.
   - C(/etc/resolv.conf) is written in place, because it is a bind mount in containers. The name servers are saved first, so an interrupted run loses nothing.
-  - If another program, such as a DHCP client, writes new name servers to the file, the next run moves those too.
+  - If another program, such as a DHCP client, writes new name servers to the file, the next run or C(consul-dns-resolver.service) moves those too.
 options:
   upstream_file:
     description: File in which the upstream name servers are saved.
@@ -50,19 +50,7 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.sutazai.platform.plugins.module_utils.common.directories import make_directories
-from ansible_collections.sutazai.platform.plugins.module_utils.consul.host import (
-    local_resolv_conf,
-    nameservers,
-    upstream_conf,
-)
-
-
-def read(path: str) -> str:
-    try:
-        with open(path, encoding="utf-8") as file:
-            return file.read()
-    except FileNotFoundError:
-        return ""
+from ansible_collections.sutazai.platform.plugins.module_utils.consul.host import changes, nameservers, read, rewrite
 
 
 def main() -> None:
@@ -75,19 +63,13 @@ def main() -> None:
         supports_check_mode=True,
     )
     wanted = module.params
-    before, kept = read(wanted["path"]), read(wanted["upstream_file"])
-    servers = wanted["upstream_servers"] or nameservers(before) or nameservers(kept)
-    files = [(wanted["upstream_file"], kept, upstream_conf(servers))]
-    files.append((wanted["path"], before, local_resolv_conf(before, wanted["upstream_file"])))
-    changed = [(path, old, new) for path, old, new in files if old != new]
+    text = read(wanted["path"])
+    servers = wanted["upstream_servers"] or nameservers(text) or nameservers(read(wanted["upstream_file"]))
+    changed = changes(wanted["path"], text, wanted["upstream_file"], servers)
     if not module.check_mode:
         make_directories(os.path.dirname(wanted["upstream_file"]))
-        for path, _old, new in changed:
-            with open(path, "w", encoding="utf-8") as file:
-                file.write(new)
-                file.flush()
-                os.fsync(file.fileno())
-            os.chmod(path, 0o644)
+        for change in changed:
+            rewrite(*change)
     module.exit_json(
         changed=bool(changed),
         upstream_servers=servers,

@@ -200,6 +200,8 @@ def main() -> None:
     removed = re.findall(r"^(?:Remv|Purg) (\S+)", run(module, *apt, "--simulate"), re.MULTILINE) if packages else []
     changed = bool(units or files or texts or packages or (purge and data))
     if changed and not module.check_mode:
+        if "consul-dns-resolver.service" in units:  # it would take /etc/resolv.conf back
+            run(module, "systemctl", "stop", "consul-dns-resolver.service")
         for path, text in texts.items():  # in place, because a container has bind mounts there
             path.write_text(text, "utf-8", "surrogateescape")
         if units:

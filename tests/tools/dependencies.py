@@ -15,6 +15,7 @@ SERVERS = (
     *("redis-server", "restic", "systemd", "knot", "lego", "pebble", "pgvector", "seaweedfs"),
 )
 MONITORING = ("prometheus", "prometheus-alertmanager", "prometheus-blackbox-exporter", "prometheus-node-exporter")
+OPERATIONS = ("biome", "docker-registry", "mmdebstrap", "nftables", "skopeo", "systemd-container")
 CACHE = Path.home() / ".cache"
 #: The programs that Debian 12 lacks: the path of one executable, and the packages.
 CONDA = {

@@ -97,7 +97,7 @@ SUITES = {
         (*COLLECTION, *RUNTIME, "tests/integration", "tests/quality", "tests/unit", "lab", ":!*migrat*"),
         LOOPBACK,
         lambda: [stages.loopback_tests("operations", "tests/integration", "tests/quality", "tests/unit")],
-        (*dependencies.SERVERS, *dependencies.MONITORING, "biome", "docker-registry", "nftables", "skopeo"),
+        (*dependencies.SERVERS, *dependencies.MONITORING, *dependencies.OPERATIONS),
     ),
     "stores": Suite(
         "Loopback: scaling, backups, recovery and migration of the data stores",

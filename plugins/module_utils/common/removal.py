@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
-from ..consul.host import HEADER, nameservers
+from ..consul.host import HEADER, nameservers, with_servers
 
 UNIT_DIRECTORY = "/etc/systemd/system"
 UNIT_SUFFIXES = (".service", ".timer", ".socket", ".path")
@@ -62,7 +62,5 @@ def without_inventory(hosts_file: str, hostname: str) -> str:
 
 
 def without_forwarder(resolv_conf: str, upstream: str) -> str:
-    if not resolv_conf.startswith(HEADER):
-        return resolv_conf
-    kept = [line for line in resolv_conf.splitlines() if not line.startswith(("#", "nameserver"))]
-    return "".join(f"{line}\n" for line in [*(f"nameserver {server}" for server in nameservers(upstream)), *kept])
+    servers = [f"nameserver {server}" for server in nameservers(upstream)]
+    return with_servers(resolv_conf, servers) if HEADER in resolv_conf else resolv_conf

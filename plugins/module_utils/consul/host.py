@@ -1,12 +1,22 @@
 # Apache License 2.0 (see LICENSE)
-"""What a host holds from an earlier Consul, and its resolver's configuration. No input or output here."""
+"""Checks a host's earlier Consul data, and points its resolver to the local forwarder.
+
+The role also copies this file to the host, and runs it as `host.py UPSTREAM_FILE [SERVER ...]`. It uses only the standard library.
+"""
 
 from __future__ import annotations
 
 import json
+import os
+import sys
+import time
+from collections.abc import Sequence
+from pathlib import Path
 
 HEADER = "# Managed by Ansible (sutazai.platform.consul)"
+NOTE = "# consul-dns.service answers; the servers that it asks are in "
 LOOPBACK = ("127.0.0.1", "::1")
+STUB, STUB_FILE = "127.0.0.53", "/run/systemd/resolve/stub-resolv.conf"
 
 
 def keyring_state(keyring: str | None, key: str) -> str:
@@ -40,10 +50,18 @@ def host_problems(keyring: str, gossip_before: bool, data_directory: str) -> lis
     return []
 
 
-def resolver_layout(target: str, resolv_conf: str, *, resolved_runs: bool) -> dict[str, str | bool]:
-    """Which resolver programs use, given the real path and the content of /etc/resolv.conf."""
-    managed = target.startswith("/run/systemd/resolve/") or nameservers(resolv_conf)[:1] == ["127.0.0.53"]
+def resolver_layout(
+    target: str, resolv_conf: str, *, resolved_runs: bool, old_dhclient: bool = False
+) -> dict[str, str | bool]:
+    """Returns which resolver programs use, given the real path and the content of /etc/resolv.conf.
+
+    Debian 12's dhclient overwrites even the file of systemd-resolved.
+    """
+    overwritten = target == STUB_FILE and nameservers(resolv_conf)[:1] not in ([], [STUB])
+    linked = target.startswith("/run/systemd/resolve/") and not overwritten
+    managed = linked or nameservers(resolv_conf)[:1] == [STUB]
     return {
+        "needs_forwarder": old_dhclient or not linked,
         "resolver": "resolved" if managed else "file",
         "uses_resolved": managed or resolved_runs,
         "bypasses_stub": target == "/run/systemd/resolve/resolv.conf",
@@ -60,20 +78,16 @@ def nameservers(resolv_conf: str) -> list[str]:
     return servers
 
 
+def with_servers(resolv_conf: str, servers: Sequence[str]) -> str:
+    """Returns the file with these lines as its servers. The comments stay first, because openresolv recognizes its file by them."""
+    lines = [line for line in resolv_conf.splitlines() if not line.startswith((HEADER, NOTE))]
+    kept = [line for line in lines if line.split()[:1] in (["search"], ["domain"], ["options"], ["sortlist"])]
+    return "".join(f"{line}\n" for line in [*(line for line in lines if line.startswith("#")), *servers, *kept])
+
+
 def local_resolv_conf(resolv_conf: str, upstream_file: str) -> str:
-    """The same resolv.conf (search list, options) that asks only the forwarder on the loopback address."""
-    kept = [
-        line
-        for line in resolv_conf.splitlines()
-        if line.split()[:1] in (["search"], ["domain"], ["options"], ["sortlist"])
-    ]
-    lines = [
-        HEADER,
-        f"# consul-dns.service answers; the servers that it asks are in {upstream_file}",
-        "nameserver 127.0.0.1",
-        *kept,
-    ]
-    return "\n".join(lines) + "\n"
+    """Returns the file with the forwarder on the loopback address as its only server."""
+    return with_servers(resolv_conf, [HEADER, NOTE + upstream_file, "nameserver 127.0.0.1"])
 
 
 def upstream_conf(servers: list[str]) -> str:
@@ -83,3 +97,44 @@ def upstream_conf(servers: list[str]) -> str:
         )
         + "\n"
     )
+
+
+def read(path: str) -> str:
+    return Path(path).read_text("utf-8", "surrogateescape") if os.path.exists(path) else ""
+
+
+def changes(path: str, text: str, upstream_file: str, servers: Sequence[str]) -> list[tuple[str, str, str]]:
+    """Returns each file to rewrite, with its old and new content. The servers are saved before they leave `path`."""
+    kept = read(upstream_file)
+    upstream = upstream_conf(list(servers) or nameservers(text) or nameservers(kept))
+    files = (upstream_file, kept, upstream), (path, text, local_resolv_conf(text, upstream_file))
+    return [(name, old, new) for name, old, new in files if old != new]
+
+
+def rewrite(path: str, old: str, new: str) -> None:
+    """Writes in place, which keeps links and bind mounts. A file that another program has just changed is left alone."""
+    if os.path.realpath(path) == STUB_FILE:  # systemd-resolved learns servers only from a file that is not its own
+        os.unlink(path)
+        old = ""
+    with open(os.open(path, os.O_RDWR | os.O_CREAT), "r+", encoding="utf-8", errors="surrogateescape") as file:
+        os.fchmod(file.fileno(), 0o644)
+        if file.read() == old:
+            file.seek(0)
+            file.write(new)
+            file.truncate()
+            os.fsync(file.fileno())
+
+
+def watch(upstream_file: str, *servers: str, path: str = "/etc/resolv.conf") -> None:
+    """Moves the servers that any program writes to `path` into `upstream_file`. Two equal reads show that the program has finished."""
+    text = ""
+    while True:
+        earlier, text = text, read(path)
+        if text and text == earlier and nameservers(text)[:1] != [STUB]:
+            for change in changes(path, text, upstream_file, servers):
+                rewrite(*change)
+        time.sleep(0.1)
+
+
+if __name__ == "__main__":
+    watch(*sys.argv[1:])

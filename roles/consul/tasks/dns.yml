@@ -7,7 +7,7 @@
     files:
       - path: /etc/systemd/system/consul-dns.service
         content: "{{ lookup('sutazai.platform.template', 'consul-dns.service.j2') }}"
-  when: __consul_host.resolver == 'file'
+  when: __consul_host.needs_forwarder
 
 - name: Point /etc/resolv.conf to the DNS forwarder
   sutazai.platform.consul_resolver:
@@ -40,6 +40,27 @@
     follow: false
   when: __consul_host.bypasses_stub
 
+- name: Install and start the service that keeps the DNS forwarder in /etc/resolv.conf
+  sutazai.platform.clustered_service:
+    name: consul-dns-resolver
+    restart_paths: ["{{ __consul_dns_resolver_script }}", /etc/systemd/system/consul-dns-resolver.service]
+    on_stale: restart
+    files: "{{ __consul_resolver_files + __consul_hooks }}"
+  vars:
+    __consul_resolver_files:
+      - {path: "{{ __consul_dns_resolver_script | dirname }}", state: directory, mode: "0755"}
+      - path: "{{ __consul_dns_resolver_script }}"
+        content: "{{ lookup('ansible.builtin.file', role_path ~ '/../../plugins/module_utils/consul/host.py') }}"
+      - path: /etc/systemd/system/consul-dns-resolver.service
+        content: "{{ lookup('sutazai.platform.template', 'consul-dns-resolver.service.j2') }}"
+    __consul_hooks: >-
+      {%- set found = [] -%}
+      {%- for directory in __consul_host.dhcp_hook_directories -%}
+      {%- set _ = found.append({'path': directory ~ '/10-sutazai-dns', 'content': lookup('sutazai.platform.template', 'dhcp-hook.j2')}) -%}
+      {%- endfor -%}
+      {{ found }}
+  when: __consul_host.needs_forwarder
+
 - name: Install and start the failover of .consul queries
   sutazai.platform.clustered_service:
     name: consul-dns-failover
@@ -52,4 +73,3 @@
       - {path: "{{ __consul_dns_failover_settings_file }}", content: "{{ __consul_dns_failover_settings | to_nice_json }}"}
       - path: /etc/systemd/system/consul-dns-failover.service
         content: "{{ lookup('sutazai.platform.template', 'consul-dns-failover.service.j2') }}"
-  when: __consul_host.resolver == 'file' or __consul_host.uses_resolved

@@ -105,6 +105,7 @@ __consul_rejoin_age: "{{ {'server_rejoin_age_max': '8760h'} if consul_version is
 
 __consul_upstream_file: /etc/sutazai/resolv.upstream.conf
 __consul_dns_servers_file: /run/consul-dns.conf
+__consul_dns_resolver_script: /usr/local/lib/sutazai/consul-dns-resolver
 __consul_dns_failover_script: /usr/local/lib/sutazai/consul-dns-failover
 __consul_dns_failover_settings_file: /etc/sutazai/consul-dns-failover.json
 __consul_dns_failover_settings:

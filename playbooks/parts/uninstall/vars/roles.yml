@@ -11,6 +11,7 @@ __uninstall_roles:
       - /etc/apt/apt.conf.d/*sutazai*
       - /etc/apt/sutazai-bundle.d
       - /etc/chrony/*/*sutazai*
+      - /etc/dhcp/dhclient-enter-hooks.d/*sutazai*
       - /etc/needrestart/conf.d/*sutazai*
       - /etc/postgresql-common/createcluster.d/*sutazai*
       - /etc/security/limits.d/*sutazai*
@@ -21,6 +22,7 @@ __uninstall_roles:
       - /etc/tmpfiles.d/*sutazai*
       - /opt/sutazai
       - /opt/sutazai-runtime
+      - /usr/lib/dhcpcd/dhcpcd-hooks/*sutazai*
       - /usr/local/lib/sutazai*
       - /usr/local/sbin/sutazai-*
       - /usr/local/share/ca-certificates/sutazai.crt
@@ -29,7 +31,7 @@ __uninstall_roles:
   pki:
     programs: ["{{ pki_directory | default(platform_tls_directory) | default('/etc/sutazai/pki') }}/reload.d"]
   consul:
-    units: [consul, consul-dns, consul-dns-failover, consul-dns-scope, consul-snapshot]
+    units: [consul, consul-dns, consul-dns-failover, consul-dns-resolver, consul-dns-scope, consul-snapshot]
     programs: [/usr/local/bin/consul, /etc/systemd/resolved.conf.d/consul.conf]
     data: [/etc/consul.d, /var/lib/consul, /var/lib/consul-snapshots]
   rabbitmq:

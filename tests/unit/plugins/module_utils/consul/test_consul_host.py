@@ -7,7 +7,6 @@ from ansible_collections.sutazai.platform.plugins.module_utils.consul.host impor
     local_resolv_conf,
     nameservers,
     resolver_layout,
-    upstream_conf,
 )
 
 UPSTREAM = "/etc/sutazai/resolv.upstream.conf"
@@ -57,15 +56,12 @@ def test_writing_the_resolver_twice_changes_nothing():
     assert local_resolv_conf(once, UPSTREAM) == once
 
 
-def test_the_upstream_servers_survive_being_read_again():
-    assert nameservers(upstream_conf(["10.0.0.1", "10.0.0.2"])) == ["10.0.0.1", "10.0.0.2"]
-
-
 @pytest.mark.parametrize(
     ("target", "server", "runs", "expected"),
     [
         ("/run/systemd/resolve/stub-resolv.conf", "127.0.0.53", True, ("resolved", True, False)),
         ("/run/systemd/resolve/stub-resolv.conf", "127.0.0.53", False, ("resolved", True, False)),
+        ("/run/systemd/resolve/stub-resolv.conf", "192.0.2.53", True, ("file", True, False)),
         ("/usr/lib/systemd/resolv.conf", "127.0.0.53", True, ("resolved", True, False)),
         ("/run/systemd/resolve/resolv.conf", "192.0.2.53", True, ("resolved", True, True)),
         ("/etc/resolv.conf", "192.0.2.53", True, ("file", True, False)),
