@@ -14,7 +14,9 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm import appl
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.deployment import Context, Deployment
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.managed import Cluster, ServiceError
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.pins import PinError
+from ansible_collections.sutazai.platform.plugins.module_utils.volumes.moves import MoveError
 from ansible_collections.sutazai.platform.plugins.modules.application_data_info import compare
+from ansible_collections.sutazai.platform.plugins.modules.application_directories import stop
 
 from tests.integration.modules import ROOT, run_ansible
 from tests.integration.swarm_engine import serving
@@ -249,6 +251,17 @@ def test_a_release_and_its_rollback_need_consent(platform, old, new, name):
 def test_other_mounts_do_not_count_as_a_loss(platform, mounts):
     platform.apply(small("volumes: [vv:/a]"))
     platform.check(small(f"volumes: [{mounts}]"))
+
+
+def test_an_abandoned_replicated_directory_does_not_stop_later_runs(platform, tmp_path):
+    (tmp_path / "shop/vv").mkdir(parents=True)
+    volume = {"application": "shop", "name": "vv", "docker_name": "shop_vv", "storage": "local"}
+    given = {"volumes": [volume], "root": tmp_path, "local": {}, "names": [], "abandon": []}
+    with pytest.raises(MoveError, match="abandon_data=shop/volumes/vv"):
+        stop(platform, given, False)
+    assert stop(platform, given | {"abandon": ["shop/volumes/vv"]}, False) == []
+    platform.apply(small("volumes: [vv:/a]"))
+    assert stop(platform, given, False) == []
 
 
 def test_a_renamed_application_needs_consent(platform):
