@@ -157,14 +157,20 @@ class ActionModule(ActionBase):
         self.write(STATE, state)
         return {"refusal": "", "older": older, "held": True, "state": state}
 
+    def operator_after(self, number: int) -> str:
+        """Returns the operator of the host's last run if that run has a higher number, or else ""."""
+        last = self.read(STATE)
+        return str(last["operator"]) if last.get("number", 0) > number else ""
+
     def keep(self, lock: Lock, number: int) -> str:
         """Makes the lock final, or returns the refusal."""
         evicted = {name: alive for each in self.options["requests"] for name, alive in each.get("evicted", {}).items()}
         if holders := lock.renew(evicted):
             return refusal(holders[0])
-        lock.keep_in_background(
-            lambda: last["operator"] if (last := self.read(STATE)).get("number", 0) > number else ""
-        )
+        if name := self.operator_after(number - 1):  # this run was suspended after its request
+            lock.release()
+            return f"{name} has started a later run. Pull, and repeat the command."
+        lock.keep_in_background(lambda: self.operator_after(number))
         if self.options["last"] and any(evicted.values()):
             Display().warning("This run has taken the lock of another run, and waits until that run has stopped.")
             time.sleep(2 * run_lock.RENEW_SECONDS)
