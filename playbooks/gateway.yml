@@ -118,3 +118,10 @@
         name: sutazai.platform.haproxy
         tasks_from: order
       when: __haproxy_fetched is defined
+
+# Otherwise, a rebuild would restore the revoked keys. site.yml uploads these files after its other layers.
+- name: Upload the inventory to the bucket if the platform has revoked a key
+  ansible.builtin.import_playbook: parts/offsite/controller.yml
+  when:
+    - __down_groups is undefined
+    - __guard_held.results | default([]) | selectattr('revoked', 'defined') | selectattr('revoked') | list | length > 0

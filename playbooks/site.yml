@@ -86,6 +86,9 @@
 - name: Deploy the applications' services
   ansible.builtin.import_playbook: parts/applications/services.yml
   vars: *connection
+- name: Take the first backups
+  ansible.builtin.import_playbook: parts/backup/first.yml
+  vars: *connection
 - name: Run the smoke test
   ansible.builtin.import_playbook: smoke_test.yml
   vars:

@@ -155,7 +155,8 @@ class ActionModule(ActionBase):
         if not (last or self.options["record"]):  # uninstall must leave no file on a host without the platform
             return {"refusal": "", "older": older, "held": True}
         self.write(STATE, state)
-        return {"refusal": "", "older": older, "held": True, "state": state}
+        revoked = any(count % 2 == 0 for count in counters.values())
+        return {"refusal": "", "older": older, "held": True, "state": state, "revoked": revoked}
 
     def operator_after(self, number: int) -> str:
         """Returns the operator of the host's last run if that run has a higher number, or else ""."""

@@ -103,6 +103,10 @@ state:
   description: The platform's random C(id), the C(number) and C(operator) of its last run, and a counter for each of its C(keys).
   type: dict
   returned: if the host has recorded it
+revoked:
+  description: Whether the platform has a revoked key.
+  type: bool
+  returned: by the step V(hold), with RV(state)
 older:
   description: What the inventory lacks, if a recovery or check mode accepts it, or an empty string.
   type: str

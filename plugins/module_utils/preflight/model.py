@@ -42,6 +42,8 @@ PLATFORM_VARIABLES = (
     "platform_lock_wait_seconds",
     "platform_take_lock",
     "platform_rollback",
+    "platform_restore_keys",
+    "platform_previous_name",
     "platform_skip_down_hosts",
     "platform_tls_directory",
     "platform_tls_ca_file",

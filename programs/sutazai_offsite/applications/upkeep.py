@@ -61,7 +61,7 @@ def confirm(settings: Settings, names: list[str], moment: str) -> dict[str, Any]
 
 
 def ages(settings: Settings) -> dict[str, Any]:
-    """Until an application's first backup, the time counts from its installation."""
+    """Returns the age of the applications' backups. Until an application's first one, it counts from the installation."""
     found, oldest, problems = Local(settings).backups(), 0, []
     for name, policy in settings["applications"].items():
         backup = catalog.newest(found, name)
@@ -74,4 +74,5 @@ def ages(settings: Settings) -> dict[str, Any]:
         oldest = max(oldest, age)
         if age > policy["max_age_seconds"]:
             problems.append(f"{name} has had no complete backup for {age // 3600} h. Run the playbook backup.")
-    return {"age_seconds": oldest, "problems": problems}
+    saved = {each.application for each in found if each.is_complete}
+    return {"age_seconds": oldest, "problems": problems, "unsaved": sorted(settings["applications"].keys() - saved)}
