@@ -16,6 +16,7 @@ EXAMPLES = r"""
 - hosts: "{{ lookup('sutazai.platform.within_limits', 'all') }}"
 """
 
+import itertools
 import os
 from collections.abc import Mapping
 from contextlib import suppress
@@ -31,19 +32,18 @@ from ansible_collections.sutazai.platform.plugins.module_utils.preflight import 
 
 class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Mapping[str, Any] | None = None, **options: Any) -> list[str]:
-        given = [str(source) for source in (variables or {}).get("ansible_inventory_sources") or []]
+        known = variables or {}
+        given = [str(source) for source in known.get("ansible_inventory_sources") or [] if os.path.exists(source)]
         extra = [each[1:] for each in context.CLIARGS.get("extra_vars", ()) if each.startswith("@")]
         files = [path for path in sources.inventory_files(given) if path.endswith((*sources.YAML_ENDINGS, ".ini"))]
         folders = {source if os.path.isdir(source) else os.path.dirname(source) for source in given}
-        for path in (
-            path for each in folders for part in ("group", "host") for path in Path(each).glob(f"{part}_vars/*")
-        ):
-            files += (
-                [] if sources.IGNORED.search(path.name) else self._loader.find_vars_files(str(path.parent), path.name)
-            )
+        for folder, part in itertools.product({*folders, self._loader.get_basedir()}, ("group_vars", "host_vars")):
+            for path in Path(folder, part).glob("*"):
+                if not sources.IGNORED.search(path.name):
+                    files += self._loader.find_vars_files(str(path.parent), path.name)
         try:
-            if len((variables or {}).get("groups", {}).get("all", [])) > limits.HOSTS:
-                raise limits.TooLarge(f"{', '.join(given)} has more than {limits.HOSTS:,} hosts.")
+            if len(known.get("groups", {}).get("all", [])) > limits.HOSTS:
+                raise limits.TooLarge(f"{', '.join(given) or 'The inventory'} has more than {limits.HOSTS:,} hosts.")
             for file in map(os.path.abspath, files + extra):
                 with suppress(AnsibleError, OSError):  # Ansible reports a file that it needs and cannot decrypt or read
                     limits.check_yaml(limits.read(file) and bytes(self._loader._get_file_contents(file)[0]), file)

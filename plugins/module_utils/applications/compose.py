@@ -139,7 +139,7 @@ def configuration(
     # The consistency check rejects container_name with replicas, which works here as an alias.
     command += ["config", "--no-consistency", "--format=json"]
     environment, text = {"PWD": str(directory), **variables}, json.dumps(override, ensure_ascii=False)
-    used = sources.check_limits(files, text, env_files or [directory / ".env"], environment)
+    used = sources.check_limits(directory, files, text, env_files or [directory / ".env"], environment)
     try:
         result = run(command, environment, text)
     except (OSError, subprocess.TimeoutExpired) as error:

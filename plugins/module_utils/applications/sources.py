@@ -45,11 +45,13 @@ def with_merged(value: Any) -> Iterator[dict[str, Any]]:
             yield from with_merged(each.get("<<"))
 
 
-def check_limits(files: list[Path], override: str, env_files: list[Path], given: Mapping[str, str]) -> set[Path]:
-    """Returns all env files that the project uses, or raises TooLarge. `override` counts as the first file's content."""
+def check_limits(
+    project: Path, files: list[Path], override: str, env_files: list[Path], given: Mapping[str, str]
+) -> set[Path]:
+    """Returns all env files that the project uses, or raises TooLarge. `override` has the entry's own services."""
     variables = {name: value for path in env_files for name, value in assignments(path).items()} | dict(given)
-    found, services, seen = set(env_files), set(), set()
-    project = Path(given["PWD"])
+    found, services, seen = set(env_files), set[str](), set()
+    # Each file, the directory at which its paths start, and whether its services are part of the application.
     pending: list[tuple[Path | None, Path, bool]] = [(path, project, True) for path in (*files, None)]
     for path, directory, has_services in pending:
         if (path, has_services) in seen:
@@ -71,10 +73,8 @@ def check_limits(files: list[Path], override: str, env_files: list[Path], given:
                 services.update(listed.keys() - {"<<"} if has_services else ())
                 for service in with_merged([each for key, each in listed.items() if key != "<<"]):
                     found.update(paths_in([service.get("env_file"), service.get("label_file")], directory, variables))
-                    bases = paths_in(
-                        [each.get("file") for each in with_merged(service.get("extends"))], directory, variables
-                    )
-                    pending += [(base, base.parent, False) for base in bases]
+                    bases = [each.get("file") for each in with_merged(service.get("extends"))]
+                    pending += [(base, base.parent, False) for base in paths_in(bases, directory, variables)]
         if len(services) > limits.SERVICES:
             raise limits.TooLarge(f"{name} brings the application to more than {limits.SERVICES} services.")
     for path in found:
