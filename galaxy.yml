@@ -2,7 +2,7 @@
 namespace: sutazai
 name: platform
 # Of the release that is being prepared: rises as soon as one is out, since ansible-galaxy installs no tarball over one of the same version.
-version: 0.3.0
+version: 0.4.0
 readme: README.md
 authors:
   - SutazAI platform team

@@ -2,8 +2,14 @@
 # The source of CHANGELOG.md. After a change, run `antsibull-changelog generate`.
 ancestor: null
 releases:
+  0.4.0:
+    release_date: "2027-01-04"
+    changes:
+      release_summary: >-
+        A run stops if it would leave an application's data behind, bring back a revoked key, or change another platform's hosts.
+        Before you upgrade, follow the steps for your installed release under "Upgrade notes" in ``docs/operate/upgrades.md``.
   0.3.0:
-    release_date: "2026-12-30"
+    release_date: "2027-01-04"
     changes:
       release_summary: >-
         Operations check their input before the first change, and the roles support Debian's cloud images.

@@ -5,7 +5,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: within_limits
 short_description: Return the terms if the inventory is within the platform's limits
-version_added: "0.2.0"
+version_added: "0.4.0"
 author: SutazAI platform team (@sutazai)
 description:
   - Fails if the inventory has too many hosts, or a file that is too large or too deeply nested.

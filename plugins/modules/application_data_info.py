@@ -6,7 +6,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: application_data_info
 short_description: Fail if a deployment would leave an application's data behind
-version_added: 0.3.0
+version_added: 0.4.0
 author: SutazAI platform team (@sutazai)
 description:
   - Compares the plan with the Swarm's services and with this node's store proxies. Also fails for an unlisted application. Run it on a manager.

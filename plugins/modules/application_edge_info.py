@@ -6,7 +6,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: application_edge_info
 short_description: Fail if this edge host gives more access to an application than its routes allow
-version_added: 0.3.0
+version_added: 0.4.0
 author: SutazAI platform team (@sutazai)
 description:
   - Reads the routes of the running load balancer and gateway, and the routes that they load at their next start.

@@ -91,7 +91,7 @@ options:
     type: list
     elements: str
     default: []
-    version_added: 0.3.0
+    version_added: 0.4.0
   wait_seconds:
     description: >-
       Time to wait for a service's next replica after its dependencies are ready, in seconds. The module then rolls an unfinished
