@@ -16,6 +16,7 @@
 - {tests: test_application_company, reason: SUTAZAI_COMPANY_CHECKOUT is not set}
 
 # Cases that don't apply.
+- {tests: test_released, reason: a shallow clone or a tarball lacks the released commit}
 - {step: "^topology: ", tests: test_rabbitmq_modules, reason: has no API for members}
 - {tests: test_postgresql_partition, reason: "it takes a superuser|needs a server of our own|needs a directory on the server|isn't ours"}
 

@@ -1,22 +1,20 @@
-"""What users can rely on, by name: from a checkout, and as it was released.
-
-`python -m tests.quality.released [CHECKOUT]` writes it into released.txt, for a release. It isn't the way to have the test pass.
-"""
+"""What users can rely on, by name: from a checkout, and from the released commit."""
 
 from __future__ import annotations
 
 import re
-import sys
+import subprocess
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from tests.quality.project import parsed
+from tests.quality.project import CHECKOUT, parsed
 
-RECORD = Path(__file__).with_suffix(".txt")
-#: The last release, which the record describes: commit b4c154f0.
-VERSION = "0.2.0"
+#: The last release.
+VERSION, COMMIT = "0.3.0", "09909537fb5d760e5b0b06c1f9050d9795e9ef4f"
+#: The number of names in that release. `offered` reads both trees, so a name that it overlooks would not count as gone.
+NAMES = 8465
 #: Plugins by the folder that they are in. The others, such as connection plugins, have no options of their own.
 PLUGINS = ("modules", "filter", "lookup", "callback")
 #: The playbooks that users run. Those in playbooks/parts/ are only imported, and may move.
@@ -30,14 +28,6 @@ class Option:
     type: str
     choices: frozenset[str] = frozenset()
     required: bool = False
-
-    def __str__(self) -> str:
-        return " ".join([self.type, *["required"][: self.required], *(f"={choice}" for choice in sorted(self.choices))])
-
-    @classmethod
-    def read(cls, text: str) -> Option:
-        kind, *words = text.split()
-        return cls(kind, frozenset(word[1:] for word in words if word.startswith("=")), "required" in words)
 
     def breaks(self, now: Option) -> str:
         """What is wrong with `now` for somebody who relies on this one."""
@@ -123,31 +113,16 @@ def broken(released: Interface, now: Interface) -> list[str]:
     return sorted(found)
 
 
-def record(interface: Interface) -> str:
-    """One line for what several entry points of a role have alike: `role redis main,verify redis_port: int`."""
-    lines: dict[tuple[str, str], list[str]] = {}
-    for name, option in interface.items():
-        words = name.split(" ")
-        entry = words.pop(2) if words[0] == "role" and len(words) > 2 else ""
-        words[2:2] = ["{}"] if entry else []
-        lines.setdefault((" ".join(words), f": {option}" if option else ""), []).append(entry)
-    return "".join(
-        sorted(
-            f"{name.replace('{}', ','.join(sorted(entries)), 1)}{option}\n" for (name, option), entries in lines.items()
-        )
-    )
+def git(*arguments: str, given: bytes = b"") -> bytes:
+    command = ["git", "--git-dir=.git", *arguments]
+    return subprocess.run(command, cwd=CHECKOUT, input=given, check=True, stdout=subprocess.PIPE).stdout
 
 
-def read(text: str) -> Interface:
-    found: Interface = {}
-    for line in text.splitlines():
-        name, _colon, option = line.partition(": ")
-        words = name.split(" ")
-        entries = words[2].split(",") if words[0] == "role" and len(words) > 2 else []
-        for one in [" ".join([*words[:2], entry, *words[3:]]) for entry in entries] or [name]:
-            found[one] = Option.read(option) if option else None
-    return found
-
-
-if __name__ == "__main__":
-    RECORD.write_text(record(offered(Path(*sys.argv[1:2]))), encoding="utf-8")
+def lacks_history() -> bool:
+    """Whether this is a tarball or a shallow clone without the released commit. Any other clone must have the commit."""
+    if not (CHECKOUT / ".git").exists():
+        return True
+    if b"missing" not in git("cat-file", "--batch-check", given=COMMIT.encode()):
+        return False
+    # A tarball that was added to a new repository has at most one commit.
+    return b"true" in git("rev-parse", "--is-shallow-repository") or int(git("rev-list", "--count", "--all")) <= 1

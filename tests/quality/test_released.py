@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import subprocess
+
 import pytest
 
 from tests.quality.project import CHECKOUT, assert_none
-from tests.quality.released import RECORD, Option, broken, offered, read, record
+from tests.quality.released import COMMIT, NAMES, Interface, Option, broken, git, lacks_history, offered
 
 RELEASED = """\
 make test
@@ -16,18 +18,30 @@ role redis
 role redis main redis_mode: str =cluster =sentinel
 role redis main redis_users name: str required
 role redis main redis_users: list
-role redis main,verify
-role redis main,verify redis_port: int
+role redis main
+role redis main redis_port: int
+role redis verify
+role redis verify redis_port: int
 """
 
 
-def test_this_checkout_offers_what_was_released():
-    assert_none(broken(read(RECORD.read_text(encoding="utf-8")), offered(CHECKOUT)))
+def read(text: str) -> Interface:
+    found: Interface = {}
+    for line in text.splitlines():
+        name, _colon, option = line.partition(": ")
+        kind, *words = option.split(" ")
+        choices = frozenset(word[1:] for word in words if word.startswith("="))
+        found[name] = Option(kind, choices, "required" in words) if kind else None
+    return found
 
 
-def test_a_record_is_read_as_it_was_written():
-    assert record(read(RELEASED)) == RELEASED
-    assert read(RELEASED)["role redis verify redis_port"] == Option("int")
+def test_this_checkout_offers_what_was_released(tmp_path):
+    if lacks_history():
+        pytest.skip(f"a shallow clone or a tarball lacks the released commit {COMMIT}")
+    subprocess.run(["tar", "--extract", "--file=-"], cwd=tmp_path, input=git("archive", COMMIT), check=True)
+    released = offered(tmp_path)
+    assert len(released) == NAMES
+    assert_none(broken(released, offered(CHECKOUT)))
 
 
 @pytest.mark.parametrize(
@@ -36,7 +50,7 @@ def test_a_record_is_read_as_it_was_written():
         ("make test\n", "", ["make test is gone"]),
         ("playbook site.yml", "playbook playbooks/site.yml", ["playbook site.yml is gone"]),
         ("modules redis_cluster\nmodules redis_cluster nodes: list\n", "", ["modules redis_cluster is gone"]),
-        ("main,verify redis_port", "main redis_port", ["role redis verify redis_port is gone"]),
+        ("role redis verify redis_port: int\n", "", ["role redis verify redis_port is gone"]),
         (
             "redis_port: int",
             "redis_port: str",

@@ -18,6 +18,7 @@ import tempfile
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
+from tests.quality.released import COMMIT, git, lacks_history
 from tests.tools.dependencies import packages_with
 from tests.tools.run import CHECKOUT, LOGS
 
@@ -35,7 +36,7 @@ def account() -> pwd.struct_passwd:
 
 
 def copy_checkout(target: Path) -> None:
-    """Uncommitted changes are included."""
+    """Copies the files with their uncommitted changes, and the released commit, with which a test compares them."""
     command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
     for name in subprocess.check_output(command, cwd=CHECKOUT, text=True).split("\0"):
         if name and os.path.lexists(CHECKOUT / name):
@@ -43,6 +44,9 @@ def copy_checkout(target: Path) -> None:
             shutil.copy2(CHECKOUT / name, target / name, follow_symlinks=False)
     subprocess.run(["git", "init", "--quiet"], cwd=target, check=True)
     subprocess.run(["git", "add", "--force", "."], cwd=target, check=True)
+    if not lacks_history():
+        pack = git("pack-objects", "--quiet", "--stdout", given=git("rev-list", "--objects", "--no-walk", COMMIT))
+        subprocess.run(["git", "index-pack", "--stdin"], cwd=target, input=pack, check=True, stdout=subprocess.DEVNULL)
 
 
 def link_programs(target: Path) -> None:
