@@ -90,30 +90,15 @@ problems:
 
 import glob
 import os
-import socket
-from collections.abc import Iterator
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.sutazai.platform.plugins.module_utils.consul.host import (
-    HEADER,
+    DHCLIENT_HOOKS,
+    forwarder_problems,
     host_problems,
     keyring_state,
-    read,
-    resolver_layout,
+    own_layout,
 )
-
-RESOLV_CONF, DHCLIENT_HOOKS = "/etc/resolv.conf", "/etc/dhcp/dhclient-enter-hooks.d"
-
-
-def forwarder_problems() -> Iterator[str]:
-    remedy = "or set consul_dns_forwarding to false and forward .consul queries to 127.0.0.1:8600 yourself."
-    if os.path.exists(RESOLV_CONF) and not os.access(RESOLV_CONF, os.W_OK) and HEADER not in read(RESOLV_CONF):
-        yield f"{RESOLV_CONF} is read-only, so .consul names would not resolve. Make it writable (chattr -i), {remedy}"
-    if not os.path.exists("/etc/systemd/system/consul-dns.service"):
-        try:
-            socket.create_server(("127.0.0.1", 53)).close()
-        except OSError as error:
-            yield f"The DNS forwarder cannot listen on 127.0.0.1:53: {error}. Stop the host's own DNS server, {remedy}"
 
 
 def main() -> None:
@@ -134,14 +119,8 @@ def main() -> None:
     problems = host_problems(
         state, os.path.exists(os.path.join(serf, "local.snapshot")), module.params["data_directory"]
     )
-    layout = resolver_layout(
-        os.path.realpath(RESOLV_CONF),
-        read(RESOLV_CONF),
-        resolved_runs=module.run_command(["systemctl", "is-active", "--quiet", "systemd-resolved"])[0] == 0,
-        old_dhclient=os.path.exists("/sbin/dhclient") and not os.path.exists(f"{DHCLIENT_HOOKS}/resolved-enter"),
-    )
-    if module.params["forwarding"] and layout["needs_forwarder"]:
-        problems += forwarder_problems()
+    layout = own_layout(module.run_command(["systemctl", "is-active", "--quiet", "systemd-resolved"])[0] == 0)
+    problems += forwarder_problems() if module.params["forwarding"] else []
     module.exit_json(
         changed=False,
         keyring=state,

@@ -82,7 +82,7 @@ options:
     type: dict
     default: {}
   consul:
-    description: Paths of Consul (C(data), C(configuration), C(binary)). If omitted, Consul is not inspected.
+    description: Paths of Consul (C(data), C(configuration), C(binary)), and whether to check DNS C(forwarding). If omitted, Consul is not inspected.
     type: dict
   rabbitmq:
     description: Paths of RabbitMQ (C(home)).
@@ -159,6 +159,7 @@ clock:
 import os
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.sutazai.platform.plugins.module_utils.consul.host import forwarder_problems
 from ansible_collections.sutazai.platform.plugins.module_utils.ollama import gpus, model_files
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight import apt_sources, host_state, reachability
 
@@ -237,6 +238,8 @@ def main() -> None:
     }
     found = {variable: host_state.certificate(**pair) for variable, pair in module.params["certificates"].items()}
     state["certificates"] = {variable: wrong for variable, wrong in found.items() if wrong}
+    if (module.params["consul"] or {}).pop("forwarding", False):
+        state["resolver"] = list(forwarder_problems())
     if module.params["model_servers"]:
         state["has_gpu"] = bool(gpus.of_host(module))
     if module.params["virtual_address"]:

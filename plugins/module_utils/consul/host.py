@@ -8,14 +8,16 @@ from __future__ import annotations
 
 import json
 import os
+import socket
 import sys
 import time
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 HEADER = "# Managed by Ansible (sutazai.platform.consul)"
 NOTE = "# consul-dns.service answers; the servers that it asks are in "
 LOOPBACK = ("127.0.0.1", "::1")
+RESOLV_CONF, DHCLIENT_HOOKS = "/etc/resolv.conf", "/etc/dhcp/dhclient-enter-hooks.d"
 STUB, STUB_FILE = "127.0.0.53", "/run/systemd/resolve/stub-resolv.conf"
 
 
@@ -103,6 +105,26 @@ def read(path: str) -> str:
     return Path(path).read_text("utf-8", "surrogateescape") if os.path.exists(path) else ""
 
 
+def own_layout(resolved_runs: bool = False) -> dict[str, str | bool]:
+    old_dhclient = os.path.exists("/sbin/dhclient") and not os.path.exists(f"{DHCLIENT_HOOKS}/resolved-enter")
+    target = os.path.realpath(RESOLV_CONF)
+    return resolver_layout(target, read(RESOLV_CONF), resolved_runs=resolved_runs, old_dhclient=old_dhclient)
+
+
+def forwarder_problems() -> Iterator[str]:
+    """Yields what keeps this host from using the local DNS forwarder."""
+    if not own_layout()["needs_forwarder"]:
+        return
+    remedy = "or set consul_dns_forwarding to false and forward .consul queries to 127.0.0.1:8600 yourself."
+    if os.path.exists(RESOLV_CONF) and not os.access(RESOLV_CONF, os.W_OK) and HEADER not in read(RESOLV_CONF):
+        yield f"{RESOLV_CONF} is read-only, so .consul names would not resolve. Make it writable (chattr -i), {remedy}"
+    if not os.path.exists("/etc/systemd/system/consul-dns.service"):
+        try:
+            socket.create_server(("127.0.0.1", 53)).close()
+        except OSError as error:
+            yield f"The DNS forwarder cannot listen on 127.0.0.1:53: {error}. Stop the host's own DNS server, {remedy}"
+
+
 def changes(path: str, text: str, upstream_file: str, servers: Sequence[str]) -> list[tuple[str, str, str]]:
     """Returns each file to rewrite, with its old and new content. The servers are saved before they leave `path`."""
     kept = read(upstream_file)
@@ -125,7 +147,7 @@ def rewrite(path: str, old: str, new: str) -> None:
             os.fsync(file.fileno())
 
 
-def watch(upstream_file: str, *servers: str, path: str = "/etc/resolv.conf") -> None:
+def watch(upstream_file: str, *servers: str, path: str = RESOLV_CONF) -> None:
     """Moves the servers that any program writes to `path` into `upstream_file`. Two equal reads show that the program has finished."""
     text = ""
     while True:

@@ -112,7 +112,8 @@ def consul(name: str, plan: Plan, state: State) -> list[Problem]:
     expect, found = plan["expect"].get("consul"), state.get("consul")
     if not expect or not found:
         return []
-    problems = []
+    found_texts = (text.partition(". ") for text in state.get("resolver", []))
+    problems = [Problem(f"{what}.", f"host {name}", remedy) for what, _stop, remedy in found_texts]
     where = f"host {name}, {plan['look']['consul']['data']}"
     if "consul" not in plan["accept_data"]:
         if found["datacenter"] and found["datacenter"] != expect["datacenter"]:

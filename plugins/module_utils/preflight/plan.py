@@ -6,7 +6,7 @@ from typing import Any
 
 from ..common import components
 from . import application_demand, capacity, disk, kong
-from .model import Host, Inventory
+from .model import Host, Inventory, as_boolean
 from .variables import mirroring_asked_by
 
 
@@ -107,6 +107,7 @@ def plan(inventory: Inventory, host: Host) -> dict[str, Any]:
             "data": _private(inventory, "consul", "__consul_data", "/var/lib/consul"),
             "configuration": _private(inventory, "consul", "__consul_configuration", "/etc/consul.d"),
             "binary": _private(inventory, "consul", "__consul_binary", "/usr/local/bin/consul"),
+            "forwarding": as_boolean(host.get("consul_dns_forwarding", True)),
         }
         expect["consul"] = {
             "version": str(host.get("consul_version") or ""),

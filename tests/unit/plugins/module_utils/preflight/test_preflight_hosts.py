@@ -173,6 +173,13 @@ CASES = [
         ),
     ),
     (
+        "a resolver that the role cannot change",
+        "db-1",
+        ("state", "resolver"),
+        ["/etc/resolv.conf is read-only. Make it writable."],
+        ("/etc/resolv.conf is read-only.", "host db-1", "Make it writable."),
+    ),
+    (
         "the data of another Consul cluster",
         "db-1",
         ("state", "consul"),
