@@ -19,6 +19,7 @@ import pytest
 import yaml
 
 from lab import variables
+from tests.e2e.application_restore import write
 from tests.e2e.ledger import Edge, eventually
 from tests.e2e.under_load import docker
 from tests.paced import Paced
@@ -38,6 +39,13 @@ def run(playbook: str, *arguments: str, fails: bool = False) -> str:
     print(f"\n{playbook} {' '.join(arguments)}: {time.monotonic() - started:.0f} s")
     assert bool(result.returncode) == fails, result.stdout[-4000:] + result.stderr[-2000:]
     return " ".join((result.stdout + result.stderr).split())
+
+
+def refused(playbook: str, pattern: str, *arguments: str) -> str:
+    """Returns the pattern's match in the output of a run that must fail without a change."""
+    output = run(playbook, *arguments, fails=True)
+    assert set(re.findall(r"changed=(\d+)", output)) == {"0"} and re.search(pattern, output), output[-3000:]
+    return re.findall(pattern, output)[0]
 
 
 def git(*arguments: str) -> None:
@@ -96,12 +104,33 @@ def test_a_second_run_and_an_old_commit_are_refused(platform, repository):
     assert set(re.findall(r"changed=(\d+)", results[1].stdout)) == {"0"}
     git("checkout", "HEAD^")
     try:
-        refusal = run("gateway", fails=True)
+        rollback = "-e" + refused("gateway", r"This inventory is older .* (platform_rollback=[\w-]+)")
+        consent = "-e" + refused("gateway", r"restore revoked keys: .* (platform_restore_keys=[\w-]+)", rollback)
+        assert statuses(nodes, leaked) == {401}
+        run("gateway", rollback, consent)
+        assert statuses(nodes, leaked) == {200}
     finally:
         git("checkout", "-")
-    assert "This inventory is older" in refusal and set(re.findall(r"changed=(\d+)", refusal)) == {"0"}
+    replace_key()  # the rollback has revoked the newer key
+    run("gateway")
     assert statuses(nodes, leaked) == {401}
     assert "sutazai-outdated-edge" not in nodes[0].run("journalctl --unit=consul --since=-5s")
+
+
+def test_an_image_from_a_mirror_keeps_its_database(platform, edge):
+    compose, settings = LAB.project / "files/applications/compose.yml", LAB.group_vars / "applications.yml"
+    before = write(edge, "shop", uuid.uuid4().hex)[0]
+    compose.write_text(compose.read_text().replace("image: postgres:", "image: registry.example.com/library/postgres:"))
+    remedy = refused("site", r"shop/postgresql: to keep using it, set `?(stores: \{.*?\})")
+    settings.write_text(settings.read_text().replace("    routes:\n", f"    {remedy}\n    routes:\n", 1))
+    run("applications")
+    assert before < write(edge, "shop", uuid.uuid4().hex)[0]
+
+
+@pytest.mark.parametrize("playbook", ["site", "uninstall"])
+def test_a_copied_inventory_changes_no_host(playbook):
+    options = ("-eplatform_name=staging", "-euninstall_confirm=staging", "-euninstall_delete_data=true")
+    refused(playbook, "these hosts belong to the platform lab: node-1, node-2, node-3", *options)
 
 
 @contextlib.contextmanager
