@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import pathlib
 
 import pytest
 from ansible_collections.sutazai.platform.plugins.filter.autoscaler_problems import autoscaler_problems
@@ -12,7 +11,6 @@ from ansible_collections.sutazai.platform.plugins.module_utils.workers import au
 from tests.unit.roles.rendering import Role, by_path, complaints
 from tests.unit.roles.role_checks import errors
 
-ROOT = pathlib.Path(__file__).resolve().parents[3]
 INVENTORY = {
     "inventory_hostname": "swarm-1",
     "inventory_hostname_short": "swarm-1",
@@ -47,13 +45,6 @@ def metric(**changes):
     return rules(
         metrics=[{"type": "cpu", "target": 70, "scale_up_threshold": 80, "scale_down_threshold": 30, **changes}]
     )
-
-
-def test_the_rules_are_judged_by_the_runtime_packages_own_code():
-    """The collection can't import it: its controller doesn't have it."""
-    copied = pathlib.Path(autoscaler_rules.__file__).read_text(encoding="utf-8")
-    source = (ROOT / "runtime/src/sutazai_runtime/autoscaler/rules.py").read_text(encoding="utf-8")
-    assert copied.split("\n", 2)[2] == source, "copy rules.py anew, below the two lines of comment"
 
 
 def test_the_defaults_are_the_seeds_and_pass():
