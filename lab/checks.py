@@ -26,7 +26,6 @@ CONTROLLER_MEMORY_MIB = 1500  # ansible-playbook with its forks, and the mirror
 HOST_DISK_MIB = 450
 CACHE_DISK_MIB = 1500  # node images, Debian packages
 BUILD_DISK_MIB = 5000  # Go's module and build caches, when Consul has to be built
-VENV_DISK_MIB = 1200
 
 
 def memory_needed(hosts: Iterable[Host]) -> int:

@@ -124,12 +124,9 @@ class CallbackModule(CallbackBase):
     def __init__(self):
         super().__init__()
         self._started = time.time()
-        self._playbook = self._play = None
+        self._play = None
         self._failures = []
         self._notes = []
-
-    def v2_playbook_on_start(self, playbook):
-        self._playbook = playbook
 
     def v2_playbook_on_play_start(self, play):
         self._play = play

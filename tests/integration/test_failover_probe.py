@@ -20,8 +20,6 @@ from tests.integration.module_process import ModuleProcess
 from tests.integration.ports import free_ports
 from tests.integration.waiting import eventually
 
-COLLECTIONS = Path(__file__).resolve().parents[2] / ".ansible" / "collections"
-MODULES = "ansible_collections.sutazai.platform.plugins.modules"
 CONSUL = os.environ.get("CONSUL_BIN") or shutil.which("consul")
 REDIS = os.environ.get("REDIS_SERVER") or shutil.which("redis-server")
 RABBITMQ = shutil.which("rabbitmq-server", path="/usr/lib/rabbitmq/bin:/usr/sbin")

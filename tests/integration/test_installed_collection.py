@@ -11,7 +11,6 @@ import shutil
 import subprocess
 import sys
 import tarfile
-from collections.abc import Callable
 from pathlib import Path
 
 import pytest
@@ -32,7 +31,6 @@ PRIVATE = (
     "tls/host.key",
     ".vault-password",
 )
-Run = Callable[..., subprocess.CompletedProcess]
 
 
 def ansible(folder: Path, program: str, *arguments: str, ended: int = 0) -> subprocess.CompletedProcess:

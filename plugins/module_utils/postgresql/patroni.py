@@ -18,15 +18,6 @@ LEADER_FIRST = (
     "max_wal_senders",
     "max_worker_processes",
 )
-# What a member is while it comes up by itself: worth waiting for.
-TRANSIENT_STATES = (
-    "starting",
-    "restarting",
-    "creating replica",
-    "initializing new cluster",
-    "running custom bootstrap script",
-    "stopping",
-)
 
 
 def version(number: Any) -> str:

@@ -11,7 +11,6 @@ from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.cluster 
 ADD, REMOVE = "add_member", "delete_member"
 # With fewer nodes than this, the loss of one is the loss of the majority.
 FEWEST_NODES = 3
-MOST_SHOWN = 5
 
 
 @dataclass(frozen=True)

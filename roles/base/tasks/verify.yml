@@ -2,6 +2,5 @@
 - name: Resolve every host by name
   ansible.builtin.command:
     argv: "{{ ['getent', 'hosts'] + base_hosts }}"
-  register: __base_names
   changed_when: false # reads only
   check_mode: false

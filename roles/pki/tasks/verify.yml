@@ -9,7 +9,6 @@
 - name: Verify the host's certificate against the CA
   ansible.builtin.command:
     argv: [openssl, verify, -CAfile, "{{ pki_directory }}/ca.crt", "{{ pki_directory }}/host.crt"]
-  register: __pki_chain
   changed_when: false # reads only
   check_mode: false
 

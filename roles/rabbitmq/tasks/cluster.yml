@@ -7,7 +7,6 @@
     username: "{{ rabbitmq_admin_user }}"
     password: "{{ rabbitmq_admin_password }}"
     ca_file: "{{ rabbitmq_tls_ca_file }}"
-  register: __rabbitmq_cluster
   run_once: true
   when: __rabbitmq_service.installed
 
