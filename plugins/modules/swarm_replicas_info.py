@@ -65,7 +65,7 @@ node_tasks:
 import time
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.sutazai.platform.plugins.module_utils.swarm import recovery
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm import recovery, spread
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import (
     CONNECTION_ARGUMENTS,
     Engine,
@@ -98,7 +98,7 @@ def main() -> None:
         except (EngineRefused, EngineUnreachable) as failure:  # for example during a leader election
             problems = [str(failure)]
         if not problems:
-            here = [task["ID"] for task in recovery.running(tasks) if task.get("NodeID") in nodes]
+            here = [task["ID"] for task in spread.running(tasks) if task.get("NodeID") in nodes]
             module.exit_json(changed=False, services=services, node_tasks=here)
         if time.monotonic() >= deadline:
             module.fail_json(

@@ -7,16 +7,9 @@ from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.spread import running
+
 Answer = Mapping[str, Any]
-
-
-def running(tasks: Sequence[Answer]) -> list[Answer]:
-    """A task with a health check is reported as running only after the check has passed."""
-    return [
-        task
-        for task in tasks
-        if task.get("DesiredState") == "running" and (task.get("Status") or {}).get("State") == "running"
-    ]
 
 
 def replicas(services: Sequence[Answer], tasks: Sequence[Answer], ended: Collection[str] = ()) -> dict[str, Any]:

@@ -15,6 +15,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm import plan
 
 
 def running(tasks: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
+    """Returns the running tasks. A task with a health check is reported as running only after the check has passed."""
     return [
         task
         for task in tasks
