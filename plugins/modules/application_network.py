@@ -12,6 +12,7 @@ author: SutazAI platform team (@sutazai)
 description:
   - Loads the table C(inet sutazai_applications), and saves it for C(sutazai-application-network.service), which Docker requires. Then creates the networks.
   - Fails before any change if a deployed application is not listed, if its subnets have changed, or if a subnet is in use.
+extends_documentation_fragment: [sutazai.platform.swarm]
 options:
   policy:
     description: The result of the lookup P(sutazai.platform.firewall_policy#lookup) with the term V(applications).
@@ -37,10 +38,6 @@ options:
     description: Time to wait for containers to release the networks that are removed.
     type: int
     default: 120
-  socket:
-    description: The Docker daemon's socket.
-    type: path
-    default: /run/docker.sock
 attributes:
   check_mode: {support: full, description: Reports the differences.}
   diff_mode: {support: full, description: Compares the loaded table with the new table.}

@@ -13,11 +13,8 @@ description:
   - Loads an image from a C(docker save) archive, or pulls it from a registry. Does nothing if the Docker daemon already
     has the image.
   - Each run resolves the tag to a digest. The image is pulled by digest, and RV(reference) contains the digest.
+extends_documentation_fragment: [sutazai.platform.swarm]
 options:
-  socket:
-    description: Path of the Docker daemon socket.
-    type: path
-    default: /run/docker.sock
   path:
     description: Path of the image archive on the managed host. Either this option or O(name) is required.
     type: path

@@ -15,11 +15,8 @@ description:
   - The names of secrets and configs include a hash of their content, so new content triggers a rolling update. Secrets
     and configs are deleted when neither the current nor the previous specification uses them.
   - Only the fields that this module supports are compared. An update resets all other fields to Docker's defaults.
+extends_documentation_fragment: [sutazai.platform.swarm]
 options:
-  socket:
-    description: Path of the Docker daemon socket.
-    type: path
-    default: /run/docker.sock
   name:
     description: Name of the service.
     type: str

@@ -13,11 +13,8 @@ description:
   - Returns the state and settings of a service. Run this read-only module on one manager.
   - With O(demand), checks whether the planned service fits on the nodes, and reports the reasons if it does not. Swarm
     itself would accept a service that does not fit and leave its tasks pending.
+extends_documentation_fragment: [sutazai.platform.swarm]
 options:
-  socket:
-    description: Path of the Docker daemon socket.
-    type: path
-    default: /run/docker.sock
   name:
     description: Name of the service.
     type: str
