@@ -8,6 +8,27 @@ releases:
       release_summary: >-
         A run stops if it would leave an application's data behind, bring back a revoked key, or change another platform's hosts.
         Before you upgrade, follow the steps for your installed release under "Upgrade notes" in ``docs/operate/upgrades.md``.
+      major_changes:
+        - A deployment stops before its first change if an application would leave a store or volume behind. ``abandon_data`` confirms that, and the data's last backup does not expire.
+        - Hosts and the bucket record their platform's name. Another platform's run stops, and ``uninstall`` changes only hosts with that record.
+      minor_changes:
+        - The playbook ``site`` ends with a first backup of each store.
+        - Inputs have stated limits, and the time of preflight grows linearly with the hosts.
+        - Phase 1 of a migration rehearses the rollback of volumes and PostgreSQL. A rollback keeps a volume's old files.
+        - The migration report names functions that rely on ``search_path``, and clients that would lose ``BYPASSRLS``.
+      security_fixes:
+        - The hosts and the bucket remember revoked keys. No checkout, recovery or rebuild restores one without ``platform_restore_keys``.
+        - A picked commit no longer stands for the earlier commits, and a run that has lost its lock stops even if the lock is free.
+        - A deployment fails while the edge gives more access than ``routes`` allows.
+        - An application's ``driver_opts`` can no longer reach host paths outside ``allow.host_paths``.
+        - Preflight warns about an application's secrets that Git would store in plain text.
+      bugfixes:
+        - Names under ``.consul`` survive DHCP renewals and reboots, whichever program manages ``resolv.conf``.
+        - A recovery that is rejected no longer stops another operator's run.
+        - A backup that is dated in the future no longer counts as the newest.
+        - During a migration, a backfill no longer closes the active PostgreSQL server, and an interrupted switch opens a server only after it has caught up.
+        - The owner's ``pg_dump`` works during a migration, and restores without the write fence.
+        - Migrated volumes also return with rsync 3.2.7-1+deb12u6. The Redis forecast uses the current write rate.
   0.3.0:
     release_date: "2027-01-04"
     changes:

@@ -28,7 +28,7 @@ options:
     elements: dict
   volumes: {description: "The planned volumes, each with the key C(application).", type: list, elements: dict, default: []}
   names: {description: The applications whose volumes may be moved or deleted., type: list, elements: str, default: []}
-  abandon: {description: The names of the data that may lose its users., type: list, elements: str, default: []}
+  abandon: {description: The names of the data that may lose its users., type: list, elements: str, default: [], version_added: 0.4.0}
   local: {description: RV(local) by the address of each node in the run., type: dict, default: {}}
   root: {description: The mount point of the replicated file system., type: path, default: /srv/sutazai-volumes}
   protected_directory: {description: A directory on the controller that must never be copied., type: str}

@@ -26,7 +26,7 @@ options:
     description: Whether to report what keeps the host from using the local DNS forwarder as a problem.
     type: bool
     default: false
-    version_added: "0.3.0"
+    version_added: "0.4.0"
 attributes:
   check_mode: {support: full, description: The module is read-only.}
   diff_mode: {support: none, description: The module makes no changes.}
@@ -62,13 +62,13 @@ needs_forwarder:
   description: Whether a program other than systemd-resolved may write C(/etc/resolv.conf).
   returned: always
   type: bool
-  version_added: "0.3.0"
+  version_added: "0.4.0"
 dhcp_hook_directories:
   description: The hook directories of the installed DHCP clients.
   returned: always
   type: list
   elements: str
-  version_added: "0.3.0"
+  version_added: "0.4.0"
 forwarder_installed:
   description: Whether dnsmasq is installed.
   returned: always

@@ -60,6 +60,7 @@ options:
     default: false
   keep_files:
     description: Whether to keep a copy of the files that a rollback or a repeated move overwrites.
+    version_added: 0.4.0
     type: bool
     default: true
   root:

@@ -33,14 +33,17 @@ options:
     type: bool
     default: false
   defer:
+    version_added: 0.4.0
     description: Whether a recovery continues without the lock instead of taking it from another run. Repeat both steps before the first change.
     type: bool
     default: false
   inherited:
+    version_added: 0.4.0
     description: The RV(state) of the lost hosts, which a rebuild reads from the bucket.
     type: dict
     default: {}
   restore_keys:
+    version_added: 0.4.0
     description: The code from the refusal, which accepts revoked keys again.
     type: str
     default: ""

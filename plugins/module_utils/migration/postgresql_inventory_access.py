@@ -99,7 +99,6 @@ class Access:
         old, new = shared_objects(scope, objects)
         logins = scope.old.session.rows(LOGINS, (list(old["table"]),))
         self.logins = [row[0] for row in logins]
-        self.superusers = {row[0] for row in logins if row[1]}
         self.on_old = privileges(scope.old.session, self.logins, old)
         self.assumed = self.memberships(scope.old.session, self.logins, inherited=False)
         # All databases share the role map, so the map does not show which of several databases a role uses.

@@ -74,7 +74,6 @@
         timeout_seconds: 300
       delegate_to: "{{ __consul_restore.host }}"
       run_once: true
-      register: __consul_restored
   always:
     - name: Find the saved keys that the restore has not written back
       ansible.builtin.stat:
