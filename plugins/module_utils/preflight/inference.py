@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from contextlib import suppress
+from functools import cache, partial
 from urllib.parse import urlsplit
 
 from ..common.problems import Problem, name_list
@@ -24,9 +26,8 @@ def _server(worker: Host) -> str:
         return ""
 
 
-def _served(inventory: Inventory, worker: Host) -> list[str]:
-    """The models of the hosts that the worker calls. Empty if it calls another server, or if they aren't known."""
-    server = _server(worker)
+def _served(inventory: Inventory, server: str) -> list[str]:
+    """Returns the models of the Ollama hosts behind `server`, or none if they aren't known."""
     names = []
     for host in inventory.members("ollama"):
         if not server or server not in (f"{host.get('ollama_service')}.service.consul", host.address):
@@ -39,19 +40,21 @@ def _served(inventory: Inventory, worker: Host) -> list[str]:
 
 
 def models_of(inventory: Inventory, worker: Host) -> list[Model]:
-    """Empty if a setting has the wrong type, which another rule reports."""
-    try:
-        return catalog(worker, {group: list(inventory.members(group)) for group in GROUPS})
-    except (ValueError, TypeError, AttributeError):
-        return []
+    """Returns the worker's models, or none if a setting has the wrong type, which another rule reports."""
+    own = {name: value for name, value in worker.values.items() if name.startswith(("celery_", "agent_"))}
+    if (key := (id(worker.defaults), repr(own))) not in inventory.catalogs:
+        inventory.catalogs[key] = []
+        with suppress(ValueError, TypeError, AttributeError):
+            inventory.catalogs[key] = catalog(worker, {group: inventory.members(group) for group in GROUPS})
+    return inventory.catalogs[key]
 
 
 def unknown_models(inventory: Inventory) -> list[Problem]:
-    problems = []
+    problems, served_by = [], cache(partial(_served, inventory))
     for host in inventory.hosts.values():
         if "celery" not in host.roles or host.get("celery_inference_backend") != "http":
             continue
-        served = _served(inventory, host)
+        served = served_by(_server(host))
         if served:
             served = list(dict.fromkeys([*served, *(model["name"] for model in models_of(inventory, host))]))
         for variable in ("celery_inference_model", "celery_embedding_model"):

@@ -174,6 +174,7 @@ class Inventory:
     )  # in a folder group_vars or host_vars -> the name that it is for
     applications: list[dict[str, Any]] = field(default_factory=list)  # the plan, with placeholder passwords
     application_problems: list[Problem] = field(default_factory=list)
+    catalogs: dict[tuple[int, str], list[Any]] = field(default_factory=dict)  # the models, by a worker's settings
 
     def setting(self, name: str) -> Any:
         value = self.settings.get(name)

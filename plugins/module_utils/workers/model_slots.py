@@ -43,7 +43,8 @@ def pools(pool: Mapping[str, Any], slots: Mapping[str, Any], worker_hosts: int) 
     """The sized pool. For the pool of the default model, also a copy of fixed size for each other model."""
     models, others, queues = slots.get("models", []) if INFERENCE in pool["queues"] else [], [], list(pool["queues"])
     for model in models:
-        responses = [slots.get("by_url", {}).get(url, "") for url in model["slot_urls"]]
+        by_url, urls = slots.get("by_url"), model["slot_urls"]
+        responses = [by_url.get(url, "") for url in urls] if by_url else [""] * len(urls)  # preflight has no responses
         if not model["has_pool"]:
             queues += [model["queue"]] if model["queue"] else []
             if model["slots"] or model["server"] or model["addresses"]:
