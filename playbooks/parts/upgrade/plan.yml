@@ -27,7 +27,6 @@
     - name: Select the services to upgrade on this host
       ansible.builtin.set_fact:
         __upgrade_plan: []
-        __upgrade_component: "{{ rolling_upgrade_component }}"
         __upgrade_roles: >-
           {{ groups | sutazai.platform.roles_with('upgrade_plan', inventory_hostname)
              | selectattr('operated_as', 'in', __components if rolling_upgrade_component == 'all' else [rolling_upgrade_component])

@@ -135,8 +135,14 @@ def init_files(service: Service, directories: Directories) -> list[str]:
             found = {os.path.basename(target): source}
             if os.path.isdir(source):
                 found = {name: os.path.join(source, name) for name in os.listdir(source) if target == INIT_DIRECTORY}
-            files.update(found)
-    return [files[name] for name in sorted(files) if INIT_FILE.fullmatch(name) and not os.path.isdir(files[name])]
+            scripts = {
+                name: path for name, path in found.items() if INIT_FILE.fullmatch(name) and not os.path.isdir(path)
+            }
+            # A script may be a link to any file on the controller.
+            files |= {
+                name: path for name, path in scripts.items() if may_leave_controller(service, key, path, directories)
+            }
+    return [files[name] for name in sorted(files)]
 
 
 def postgresql(service: Service, directories: Directories) -> dict[str, Any]:

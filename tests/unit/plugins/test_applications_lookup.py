@@ -381,6 +381,9 @@ def test_stores_skip_other_init_files_and_reject_addresses_that_they_lack(query,
     assert sum("(PRISMA), which PgBouncer" in warning for warning in confirmed["warnings"]) == 1
     assert sum("may not reach" in warning for warning in confirmed["warnings"]) == 6
 
+    (tmp_path / "init/4.sql").symlink_to("/etc/passwd")
+    assert "controller_paths" in error(query, shop(text))
+
 
 @needs_compose
 def test_compose_runs_once_and_diagnostics_know_the_secrets(query, tmp_path, monkeypatch):
