@@ -20,7 +20,7 @@ releases:
         - The hosts and the bucket remember revoked keys. No checkout, recovery or rebuild restores one without ``platform_restore_keys``.
         - A picked commit no longer stands for the earlier commits, and a run that has lost its lock stops even if the lock is free.
         - A deployment fails while the edge gives more access than ``routes`` allows.
-        - ``driver_opts``, templates and links no longer let an application reach paths outside ``allow.host_paths`` or ``allow.controller_paths``.
+        - Templates, links and ``driver_opts`` no longer let an application reach paths outside ``allow.host_paths`` or ``allow.controller_paths``.
         - Preflight warns about an application's secrets that Git would store in plain text.
       bugfixes:
         - Names under ``.consul`` survive DHCP renewals and reboots, whichever program manages ``resolv.conf``.

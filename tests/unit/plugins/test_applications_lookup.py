@@ -382,7 +382,7 @@ def test_stores_skip_other_init_files_and_reject_addresses_that_they_lack(query,
     assert sum("may not reach" in warning for warning in confirmed["warnings"]) == 6
 
     (tmp_path / "init/4.sql").symlink_to("/etc/passwd")
-    assert "controller_paths" in error(query, shop(text))
+    assert "controller_paths" in error(query, shop(text, stores={"db": "postgresql"}))
 
 
 @needs_compose
