@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import itertools
 import json
 import shlex
 import time
@@ -14,6 +15,7 @@ from ansible import context
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import connection_loader
+from ansible.template import trust_as_template
 from ansible.utils.display import Display
 from ansible_collections.sutazai.platform.plugins.plugin_utils import inventory_revision, revoked_keys, run_lock
 from ansible_collections.sutazai.platform.plugins.plugin_utils.run_lock import Holder, HostError, Lock
@@ -32,6 +34,7 @@ OPTIONS = {
     "wait_seconds": {"type": "int", "default": 0},
     "root": {"type": "str", "default": ""},
 }
+TABLES = ("gateway_routes", "kong_routes", "envoy_gateway_routes", "haproxy_routes")
 LOCKS = "/run/sutazai-runs"  # a full disk does not affect /run
 REVISION = "/var/lib/sutazai-revision"
 #: Not part of the revision, which the release 0.3.0 would rewrite without it.
@@ -203,11 +206,32 @@ class ActionModule(ActionBase):
             f"{older} To roll back on purpose, add -e platform_rollback={inventory_revision.code(applied)}.",
         )
 
+    def inventory_keys(self, hosts: list[str]) -> revoked_keys.Keys | None:
+        """Returns the keys that the edge's hosts would get, or None if they have no routing table."""
+        hostvars = self.variables["hostvars"]
+        tables: list[Any] = []
+        signing: list[Any] = []
+        for host in dict.fromkeys(hosts):
+            own = hostvars.raw_get(host)  # hostvars[host] cannot evaluate a value that uses hostvars
+            templar = self._templar.copy_with_new_env(available_variables={**own, "hostvars": hostvars})
+            for name in filter(own.__contains__, TABLES):
+                tables.append(
+                    templar.evaluate_expression(trust_as_template(f"({name} or {{}}).get('consumers') or []"))
+                )
+            signing += templar.template(own.get("platform_identity_keys")) or []
+        return revoked_keys.of_inventory(itertools.chain(*tables), signing) if tables else None
+
     def compare_keys(self, counters: dict[str, int], revoke: bool) -> tuple[dict[str, int], str]:
         """Returns the keys' counters after this run, and the refusal."""
-        groups, hostvars = self.variables["groups"], self.variables["hostvars"]
-        balancers = groups.get("load_balancers", [])
-        keys = revoked_keys.of_hosts(hostvars[host] for host in {*balancers, *groups.get("gateways", [])})
+        balancers = self.variables["groups"].get("load_balancers", [])
+        try:
+            keys = self.inventory_keys([*balancers, *self.variables["groups"].get("gateways", [])])
+        except (AnsibleError, AttributeError, TypeError) as error:
+            problem = f"The consumers in gateway_routes cannot be checked for revoked keys. Fix them: {error}"
+            if self.options["record"] and not self.options["recovery"]:
+                return counters, problem
+            Display().warning(problem)  # the stores' backups and recovery need no consumer
+            return counters, ""
         if keys is None:
             return counters, ""
         served = [self.variables.get("__pki_keys", {}).get("served", {}).get(host, []) for host in balancers]

@@ -86,7 +86,7 @@ def deployed(tls: Path, etc: Path) -> dict[str, Any]:
     served = matches(etc / "haproxy/haproxy.cfg", r"(?:var\(txn\.digest\) -m str |/issuer-)([0-9a-f]{16})")
     return {
         "platform": "".join(matches(tls / "platform", r".+")),
-        "label": "".join(matches(etc / "prometheus/prometheus.yml", r" platform: ([\w.-]+)\n +replica: ")),
+        "label": "".join(matches(etc / "prometheus/platform.yml", r" platform: ([\w.-]+)\n +replica: ")),
         "served": sorted(set(map(served_fingerprint, served))),
         "trusted": matches(tls / "ca.crt", CERTIFICATE),
         "issued": matches(tls / "host.crt", CERTIFICATE),

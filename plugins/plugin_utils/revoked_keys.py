@@ -11,10 +11,8 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from ansible.errors import AnsibleError
 from ansible_collections.sutazai.platform.plugins.module_utils.common.keys import key_fingerprint, served_fingerprint
 
-TABLES = ("gateway_routes", "kong_routes", "envoy_gateway_routes", "haproxy_routes")
 SIGNING = "signing-"
 
 
@@ -30,22 +28,15 @@ class Keys:
         return fingerprint in self.listed or not (self.authenticates or fingerprint.startswith(SIGNING))
 
 
-def of_hosts(hosts: Iterable[Mapping[str, Any]]) -> Keys | None:
-    """Returns the keys in the edge hosts' variables, or None if no playbook could deploy those variables."""
-    listed, tables, authenticates = {}, [], False
-    try:
-        for host in hosts:
-            for key in host.get("platform_identity_keys") or []:
-                listed[SIGNING + key_fingerprint(str(key))[:12]] = "a key in platform_identity_keys"
-            tables += [host[name] for name in TABLES if name in host]
-        for consumer in (each for table in tables for each in table.get("consumers") or []):
-            authenticates = True
-            for key in [*(consumer.get("keys") or []), *(consumer.get("issuer") or {}).get("public_keys", [])]:
-                digest = hashlib.sha256(str(key).encode()).hexdigest()
-                listed[served_fingerprint(digest)] = f"a key of the consumer {consumer['name']}"
-    except (AnsibleError, AttributeError, KeyError, TypeError):  # the edge's roles report what is wrong
-        return None
-    return Keys(listed, authenticates) if tables else None
+def of_inventory(consumers: Iterable[Mapping[str, Any]], signing_keys: Iterable[object]) -> Keys:
+    listed = {SIGNING + key_fingerprint(str(key))[:12]: "a key in platform_identity_keys" for key in signing_keys}
+    authenticates = False
+    for consumer in consumers:
+        authenticates = True
+        for key in [*(consumer.get("keys") or []), *(consumer.get("issuer") or {}).get("public_keys", [])]:
+            digest = hashlib.sha256(str(key).encode()).hexdigest()
+            listed[served_fingerprint(digest)] = f"a key of the consumer {consumer.get('name')}"
+    return Keys(listed, authenticates)
 
 
 def merged(records: Iterable[Mapping[str, int]]) -> dict[str, int]:

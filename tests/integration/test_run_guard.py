@@ -37,7 +37,9 @@ class Team:
         variables = {"ansible_connection": "local", "root": str(root), "change": CHANGE}
         variables["__guard_root"] = "{{ root }}/hosts/{{ item }}"
         (root / "ann/prod").mkdir(parents=True)
-        variables["gateway_routes"] = {"consumers": [{"name": "first", "keys": ["{{ keys }}"]}]}
+        # Like a new inventory's table, this one uses hostvars.
+        variables["gateway_routes"] = {"consumers": [{"name": "{{ hostvars.a.consumer }}", "keys": ["{{ keys }}"]}]}
+        variables["consumer"] = "first"
         hosts = {"consul_servers": {"hosts": dict.fromkeys("abc"), "vars": variables}}
         hosts["gateways"] = {"hosts": {"a": None}}
         (root / "ann/prod/hosts.yml").write_text(yaml.safe_dump(hosts))
@@ -130,6 +132,7 @@ def test_a_revoked_key_returns_only_with_consent(team: Team) -> None:
     shutil.rmtree(team.root / "hosts/a")  # a new machine
     assert "restore revoked keys: a key of the consumer first" in team.run("bob", RECOVERY)
     assert "because it has no consumers" in team.run("ann", '-e{"gateway_routes": {}}')
+    assert "cannot be checked" in team.run("ann", "-econsumer={{missing}}")
     (option,) = set(re.findall(r"platform_restore_keys=[\w-]+", team.run("ann")))
     assert not team.run("ann", f"-e{option}")
     team.commit("ann", "newer")

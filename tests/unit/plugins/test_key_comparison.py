@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from datetime import UTC, datetime
-from pathlib import Path
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
@@ -20,7 +19,8 @@ from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import BestAvailableEncryption, Encoding, PrivateFormat
 
-ROLES = Path(__file__).parents[3] / "roles"
+from tests.unit.roles.rendering import ROLES, Role
+
 KEYS = {name: ec.generate_private_key(ec.SECP256R1()) for name in ("old", "new", "other", "host")}
 KEY = "k" * 32
 
@@ -146,7 +146,7 @@ def test_a_key_file_is_compared_with_what_the_roles_deploy(tmp_path, role, templ
 
 def test_a_key_that_the_last_release_has_deployed_is_remembered_at_its_revocation(tmp_path):
     def keys(*listed):
-        return revoked_keys.of_hosts([{"gateway_routes": {"consumers": [{"name": "first", "keys": listed}]}}])
+        return revoked_keys.of_inventory([{"name": "first", "keys": listed}], [])
 
     line = next(each for each in (ROLES / "haproxy/templates/haproxy.cfg.j2").open() if "acl by-" in each)
     given = {"caller": {"name": "first"}, "key": KEY}
@@ -156,6 +156,14 @@ def test_a_key_that_the_last_release_has_deployed_is_remembered_at_its_revocatio
     counters = revoked_keys.updated({}, keys("new"), [served])
     assert revoked_keys.refusal(counters, keys("new", KEY), [served, []], "")
     assert not revoked_keys.refusal(counters, keys(KEY), [served, served], "")  # the run failed before the edge
+
+
+def test_a_host_of_the_last_release_shows_its_platform_in_the_settings_of_prometheus(tmp_path):
+    role = Role("prometheus", {"platform_name": "prod", "inventory_hostname_short": "a"})
+    path = tmp_path / role.expression("{{ __prometheus_settings_file }}").removeprefix("/etc/")
+    path.parent.mkdir()
+    path.write_text(role.expression("{{ {'global': __prometheus_settings.global} | to_nice_yaml(sort_keys=false) }}"))
+    assert "the platform prod: a" in Comparison({"a": deployed(tmp_path, tmp_path)}, {}).other_platform("staging", "")
 
 
 def test_the_first_application_gets_a_key_unless_a_host_that_may_use_one_is_down(tmp_path):

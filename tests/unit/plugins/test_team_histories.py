@@ -13,7 +13,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.sutazai.platform.plugins.action import run_guard
-from ansible_collections.sutazai.platform.plugins.plugin_utils import run_lock
+from ansible_collections.sutazai.platform.plugins.plugin_utils import revoked_keys, run_lock
 
 from tests.unit.plugins.test_inventory_revision import Clone
 
@@ -24,9 +24,8 @@ def guard(clone, root, keys):
     """Returns the refusal, and the check that tells the run whether it has lost its lock."""
     action, checks = run_guard.ActionModule.__new__(run_guard.ActionModule), []
     action.options = {name: each.get("default") for name, each in run_guard.OPTIONS.items()} | {"root": str(root)}
-    routes = {"gateway_routes": {"consumers": [{"name": "first", "keys": keys}]}}
-    action.variables = {"groups": {"gateways": ["a"]}, "hostvars": {"a": routes}}
-    action.variables["ansible_inventory_sources"] = [str(clone.path / "prod")]
+    action.inventory_keys = lambda _hosts: revoked_keys.of_inventory([{"name": "first", "keys": keys}], [])
+    action.variables = {"groups": {}, "ansible_inventory_sources": [str(clone.path / "prod")]}
     action._task = SimpleNamespace(check_mode=False)
     action.execute = lambda command: subprocess.check_output(["sh", "-c", command], text=True)
     shutil.rmtree(root / "run", ignore_errors=True)  # the last run's lock has expired
