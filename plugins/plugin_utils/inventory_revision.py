@@ -116,21 +116,21 @@ class Repository:
         commits = self.log("--topo-order", f"{base}..HEAD")
         copied = {each["authorship"]: each["committed"] for each in reversed(commits)}
         others = [each for each in missing if copied.get(each.get("authorship"), 0) <= each.get("committed", 0)]
-        _added, removed, reverted = line_changes.total(missing)
-        # A later commit may undo an applied change on purpose. So the changes count in any state since they were applied.
-        later = [each for each in commits if each["committed"] > applied["committed"]]
-        states = {each[key] for each in later for key in ("commit", "parent")}
-        if reverted:  # an earlier state would hide a picked change that the applied commits have reverted
-            authorships = {each.get("authorship") for each in missing}
-            copies = [number for number, each in enumerate(commits) if each["authorship"] in authorships]
-            states = {each["commit"] for each in commits[: min(copies, default=len(commits)) + 1] if each in later}
-        for command in [("diff-index", base), *(("diff-tree", base, state) for state in {"HEAD", *states} - {""})]:
-            own = line_changes.of_patch(self.git(command[0], *PATCH, *command[1:], "--"))
-            # After a conflict, a copied commit adds other lines. It must still remove what the original has removed.
-            resolved = removed <= own[1] and line_changes.contains(own, others)
-            if resolved or line_changes.contains(own, missing):
-                return True
-        return False
+        # A later commit may undo a change on purpose. So a change counts in any state since the first one was committed.
+        since = min([applied["committed"], *(each["committed"] for each in missing if "committed" in each)])
+        states = {each[key] for each in commits if each["committed"] > since for key in ("commit", "parent")} - {""}
+        patches = {state: line_changes.of_patch(self.git("diff-tree", *PATCH, base, state, "--")) for state in states}
+        current = line_changes.of_patch(self.git("diff-index", *PATCH, base, "--"))
+        # A state before the newest copy would hide a picked change that the applied commits have reverted.
+        authorships = {each.get("authorship") for each in missing}
+        newest = next(
+            (number for number, each in enumerate(commits) if each["authorship"] in authorships), len(commits)
+        )
+        last = [patches[each["commit"]] for each in commits[: newest + 1] if each["committed"] > applied["committed"]]
+        own, last = [current, *patches.values()], [current, *last]
+        # After a conflict, a copied commit adds other lines. It must still remove what the original has removed.
+        resolved = line_changes.removes(own, missing) and line_changes.contains(own, last, others)
+        return resolved or line_changes.contains(own, last, missing)
 
     def has_commit(self, applied: Mapping[str, Any]) -> bool:
         """Returns whether this branch has the applied commit and all earlier ones, even if rebased or squashed."""

@@ -5,16 +5,17 @@ from __future__ import annotations
 import hashlib
 import re
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 #: A larger change is recorded as a sample, because the record must fit into one argument of a command.
 RECORDED_LINES = 80
 
 Lines = Counter[str]
+Patch = tuple[Lines, Lines]
 
 
-def of_patch(patch: str) -> tuple[Lines, Lines]:
+def of_patch(patch: str) -> Patch:
     """Returns the added and the removed lines of a patch without context. A binary file's header counts as a line."""
     found: dict[str, Lines] = {"+": Counter(), "-": Counter()}
     for section in re.split(r"^diff --git ", patch, flags=re.MULTILINE)[1:]:
@@ -44,8 +45,17 @@ def total(changes: Iterable[Mapping[str, Any]]) -> tuple[Lines, Lines, set[str]]
     return added, removed, reverted
 
 
-def contains(own: tuple[Lines, Lines], changes: Iterable[Mapping[str, Any]]) -> bool:
-    """Returns whether a patch makes all of the changes, and none that they have reverted."""
+def removes(patches: Sequence[Patch], changes: Sequence[Mapping[str, Any]]) -> bool:
+    return all(any(own[line] >= count for _added, own in patches) for line, count in total(changes)[1].items())
+
+
+def contains(patches: Sequence[Patch], last: Sequence[Patch], changes: Sequence[Mapping[str, Any]]) -> bool:
+    """Returns whether the patches have each changed line, and one of the last patches has none of the reverted changes."""
     added, removed, reverted = total(changes)
-    same = all(own[0][line] - own[1][line] == added[line] - removed[line] for line in reverted)
-    return same and added <= own[0] and removed <= own[1]
+    return (
+        all(any(own[line] >= count for own, _removed in patches) for line, count in added.items())
+        and removes(patches, changes)
+        and any(
+            all(plus[line] - minus[line] == added[line] - removed[line] for line in reverted) for plus, minus in last
+        )
+    )
