@@ -117,7 +117,8 @@ def test_a_second_run_and_an_old_commit_are_refused(platform, repository):
     assert "sutazai-outdated-edge" not in nodes[0].run("journalctl --unit=consul --since=-5s")
 
 
-def test_an_image_from_a_mirror_keeps_its_database(platform, edge):
+def test_an_image_from_a_mirror_keeps_its_database(platform):
+    edge = Edge(platform.group("load_balancers")[0].address, str(LAB.state / "pki/ca.crt"), current_key(), 60)
     compose, settings = LAB.project / "files/applications/compose.yml", LAB.group_vars / "applications.yml"
     before = write(edge, "shop", uuid.uuid4().hex)[0]
     compose.write_text(compose.read_text().replace("image: postgres:", "image: registry.example.com/library/postgres:"))
