@@ -11,29 +11,16 @@ from typing import Any
 
 from ..common.problems import name_list
 from .report import Service, setting
-from .volumes import Volumes, inside, is_folder, looks_like_data
+from .volumes import EXTERNAL_TYPES, Volumes, inside, is_folder, looks_like_data
 
 DOCKER_SOCKETS = ("/var/run/docker.sock", "/run/docker.sock")
 TIME_ZONE_FILE = "/etc/localtime"
 # The Swarm's limit for a secret. Docker 20.10 has the same limit for a config.
 FILE_LIMIT_BYTES = 500 * 1024
 BIND_TYPES = ("none", "bind", "local", "volume")
-MOUNT_FLAGS = "defaults ro rw nosuid nodev noexec exec sync async noatime nodiratime relatime"
-NFS_OPTIONS = (
-    "addr clientaddr port proto tcp udp vers nfsvers minorversion mountaddr mountport mountproto mountvers sec xprtsec "
-    "hard soft softerr intr nointr bg fg timeo retrans retry rsize wsize nconnect lock nolock local_lock ac noac acl "
-    "noacl actimeo acregmin acregmax acdirmin acdirmax lookupcache cto nocto fsc resvport noresvport nosharecache"
-)
-#: The known options of each type in driver_opts. Others, such as lowerdir or journal_path, can name more host paths.
-MOUNT_OPTIONS = {
-    **dict.fromkeys(BIND_TYPES, "bind rbind"),
-    **dict.fromkeys(("ext4", "xfs", "btrfs"), "discard compress"),
-    **dict.fromkeys(("nfs", "nfs4"), NFS_OPTIONS),
-    "cifs": "addr ip port vers sec seal username user password pass domain guest uid gid forceuid forcegid file_mode "
-    "dir_mode iocharset cache actimeo rsize wsize hard soft nobrl noperm nounix serverino noserverino mfsymlinks "
-    "nosharesock",
-    "tmpfs": "size mode uid gid nr_inodes noswap",
-}
+#: Other types, such as overlay, have further options that name host paths.
+MOUNT_TYPES = (*BIND_TYPES, *EXTERNAL_TYPES, "ext4", "xfs", "btrfs")
+DEVICE_OPTIONS = ("device", "logdev", "rtdev", "journal_path", "journal_dev")
 # Swarm expands templates after this check, and these links in /proc and /dev lead to any path of the host.
 INDIRECT_PATH = re.compile(r"\{\{|/\.\.(/|$)|^/proc/.+/(root|cwd|exe|fd|map_files)(/|$)|^/dev/fd(/|$)")
 UNITS = {"": 1, "k": 2**10, "m": 2**20, "g": 2**30}
@@ -153,17 +140,24 @@ def check_host_path(service: Service, key: str, path: str, alternative: str = ""
 
 
 def check_driver_options(service: Service, key: str, given: Mapping[str, str], storage: str) -> None:
-    """Rejects unknown types and options, and host paths without consent. Prints no option, which may be a password."""
-    kind = given.get("type", "")
-    known = f"{MOUNT_OPTIONS.get(kind)} {MOUNT_FLAGS}".split()
-    options = {each.partition("=")[0] for each in given.get("o", "").split(",") if each}
-    if kind not in MOUNT_OPTIONS or set(given) - {"type", "device", "o"}:
-        remedy = f"Set only type, device and o, with one of the types {', '.join(MOUNT_OPTIONS)}."
-        service.reject(key, "The volume's driver_opts has an unknown type or key.", remedy)
-    elif options - set(known) or "{{" in given.get("o", ""):
-        remedy = f"With the type {kind}, use only {', '.join(known)}."
-        service.reject(key, "The volume's driver_opts has an unknown option or a template in o.", remedy)
-    elif storage == "local":
+    """Rejects what changes the kind of mount or reaches a host path without consent. Prints no value from o."""
+    kind, text = given.get("type", ""), given.get("o", "")
+    faults = dict.fromkeys(set(given) - {"type", "device", "o", "size"}, "is unknown. Remove it")
+    if kind not in MOUNT_TYPES and (kind or not {"bind", "rbind"} & set(text.split(","))):
+        faults["type"] = f"is not supported. Use one of {', '.join(MOUNT_TYPES)}"
+    allowed = service.settings.get("allow", {}).get("host_paths", [])
+    # Docker takes its flags from between any commas, even in a quoted value or a password.
+    for name, _, value in (each.lstrip().partition("=") for each in text.split(",")):
+        if name in ("remount", "move") or (name in ("bind", "rbind") and kind not in ("", *BIND_TYPES)):
+            faults[name] = "changes the kind of mount. Remove it"
+        elif name in DEVICE_OPTIONS and (INDIRECT_PATH.search(value) or not inside(value, allowed)):
+            faults[name] = "names a device of the host. Use the device's path, and list it in allow.host_paths"
+    if template := next((each for each in re.findall(r'(?:"[^"]*"|,,|[^,])+', text) if "{{" in each), ""):
+        faults[found[1] if (found := re.match(r"\s*(\w+)=", template)) else "o"] = "has a template. Remove the template"
+    for name, fault in sorted(faults.items()):
+        why, remedy = fault.split(". ")
+        service.reject(key, f"The option {name} in the volume's driver_opts {why}.", f"{remedy}.")
+    if not faults and storage == "local":
         check_host_path(service, key, given.get("device") or "/")
 
 
@@ -227,7 +221,7 @@ def volume(service: Service, mount: Mapping[str, Any], volumes: Volumes, result:
     for option in sorted(set(mount.get("volume", {})) - {"labels", "nocopy"}):
         if (option, storage) != ("subpath", "replicated"):
             remedy = "Remove the option."
-            if option == "subpath" and not volumes.replicate:
+            if option == "subpath" and name and name not in volumes.kept:
                 remedy = f"Set {setting(replicate_volumes=True)}, because only replicated volumes have this option."
             service.problem(key, f"This volume does not support the option {option}.", remedy)
     if mount.get("volume", {}).get("nocopy"):
@@ -265,7 +259,7 @@ def tmpfs(service: Service, text: str) -> dict[str, Any]:
     for option in filter(None, options.split(",")):
         if match := re.fullmatch(r"size=(\d+)([kmg]?)b?", option.lower()):
             size = int(match[1]) * UNITS[match[2]]
-        elif option not in ("rw", "noexec", "nosuid", "nodev", "mode=1777"):
+        elif option not in ("rw", "noexec", "nosuid", "nodev", "mode=1777", "mode=01777"):
             service.reject("tmpfs", f"The platform does not support the tmpfs option {option}.", "Remove the option.")
     return {"type": "tmpfs", "target": target, "size_bytes": size}
 
@@ -277,7 +271,7 @@ def mounts(service: Service, directories: Directories, volumes: Volumes) -> Moun
             bind(service, mount, directories, volumes, result)
         elif mount["type"] == "volume":
             volume(service, mount, volumes, result)
-        elif mount["type"] == "tmpfs" and set(mount.get("tmpfs", {})) <= {"size"}:
+        elif mount["type"] == "tmpfs" and mount.get("tmpfs", {}).get("mode", 0o1777) == 0o1777:
             result.swarm.append(tmpfs(service, f"{mount['target']}:size={mount.get('tmpfs', {}).get('size', 0)}"))
         else:
             service.reject(f"volumes:{mount['target']}", f"The platform does not support this {mount['type']} mount.")

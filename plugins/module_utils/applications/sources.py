@@ -19,8 +19,14 @@ from .report import Report
 
 ASSIGNMENT = re.compile(r"""^[ \t]*(?:export )?([\w.-]+)[ \t]*[=:][ \t]*(?:"([^"\n]*)|'([^'\n]*)|(\S*))""", re.M)
 VARIABLE = re.compile(r"\$\{(\w+)(?::?-([^{}]*)|:?\?[^{}]*)?\}|\$([A-Za-z_]\w*)")
-# A URL with a password, or a long token with letters and digits.
-CREDENTIAL = re.compile(r"\w+://[^/@:]*:[^/@]+@|(?=\D*\d)(?=[^A-Za-z]*[A-Za-z])[\w+=]{32,}$")
+# A URL with a password or a key, or a connection string with a password.
+CREDENTIAL = re.compile(r"://[^/@:]*:[^/@]+@|DSN=https?://\w+@|://[\w-]{24,}@|(?i:[?&; ]\w*(password|token|key)=[^&;])")
+LONG_TOKEN = re.compile(r"(?=\D*\d)(?=[^A-Za-z]*[A-Za-z])[\w+=]{32,}")
+# A setting that only describes a secret, a key that is public, or a path.
+HARMLESS = re.compile(
+    r"(?i:(\w*_)?(header|prefix|suffix|name|file|path|dir|(?<!secret_)id|domain|issuer|audience|algorithm|type|hasher|"
+    r"backend|provider|sha|commit|digest|checksum|(public|cache|routing|partition)_key)s?)=|[\w.-]+=\.?/[a-z0-9/_.-]*$"
+)
 
 
 def assignments(path: Path) -> dict[str, str]:
@@ -82,27 +88,33 @@ def check_limits(
     return found
 
 
-def has_secret(path: Path) -> bool:
-    """Returns whether an env file has a secret. A reference to another variable is not a secret."""
-    values = {name: VARIABLE.sub(r"\2", value) for name, value in assignments(path).items()}
-    # A name such as SECRET_KEY_BASE counts only with a value that could be a secret.
-    likely = [value for name, value in values.items() if any(map(is_secret_name, name.split("_"))) and ":" not in value]
-    return bool(secret_values(values) or possible_secrets(likely) or any(map(CREDENTIAL.match, values.values())))
+def is_secret(name: str, value: str) -> bool:
+    """Returns whether a variable of an env file holds a secret. A reference to another variable is not a secret."""
+    value, password = VARIABLE.sub(r"\2", value), re.search("pass|pwd|secret", name, re.I)
+    if (credential := CREDENTIAL.search(f"{name}={value}")) or HARMLESS.match(f"{name}={value}"):
+        return bool(credential)
+    if re.fullmatch(r"[\d.]{1,10}[a-z]{0,2}", value):  # a quantity, as in MAX_TOKENS
+        return bool(password and secret_values({name: value}))
+    # A name such as SECRET_KEY_BASE or KEY_2 counts only with a value that could be a secret.
+    likely = any(map(is_secret_name, name.split("_"))) and ":" not in value and (password or re.search(r"\d", value))
+    return bool(secret_values({name: value}) or (likely and possible_secrets([value])) or LONG_TOKEN.fullmatch(value))
 
 
 def warn_about_git(env_files: Iterable[Path], secret_files: Iterable[Path], report: Report) -> None:
     """Warns about each file with secrets that Git tracks or does not ignore."""
-    files = {path: "variables" for path in env_files if os.access(path, os.R_OK) and has_secret(path)}
-    files |= {path: "secrets" for path in secret_files if os.path.isfile(path) and os.path.getsize(path)}
+    files = {path: ("secrets", "secrets") for path in secret_files if os.path.isfile(path) and os.path.getsize(path)}
+    for path in (each for each in env_files if os.access(each, os.R_OK)):
+        if names := [name for name, value in assignments(path).items() if is_secret(name, value)]:
+            files.setdefault(path, ("variables", ", ".join(names)))
     # In a Git hook, these variables would select another repository.
     environment = {name: value for name, value in os.environ.items() if name not in ("GIT_DIR", "GIT_INDEX_FILE")}
     command = ["git", "--literal-pathspecs", "ls-files", "--cached", "--others", "--exclude-standard", "--"]
-    for path, key in sorted((path.resolve(), key) for path, key in files.items()):
+    for path, (key, what) in sorted((path.resolve(), found) for path, found in files.items()):
         with suppress(FileNotFoundError):  # Git is not installed
             if subprocess.run(
                 [*command, path.name], cwd=path.parent, env=environment, capture_output=True, check=False
             ).stdout:
                 report.warnings.append(
-                    f"{path} has secrets in plain text, and Git tracks the file or would add it. Move them into the "
+                    f"{path} has {what} in plain text, and Git tracks the file or would add it. Move secrets into the "
                     f"vault, and pass them with the setting {key}, as docs/operate/secrets.md#applications describes."
                 )

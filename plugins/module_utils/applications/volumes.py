@@ -14,7 +14,7 @@ from .report import Report, Service, setting
 ROOT = "/srv/sutazai-volumes"
 GROUP = "volumes"
 PROJECT = ".project"
-EXTERNAL_TYPES = ("nfs", "nfs4", "cifs", "tmpfs")
+EXTERNAL_TYPES = ("nfs", "nfs4", "cifs", "smb3", "tmpfs")
 # Matches data/x and app_data, but not data-pipeline.
 DATA_NAME = re.compile(
     r"(^|[/_.-])((pg)?data(base)?s?|db|sqlite3?|logs?|storage|cache|uploads?|outputs?|backups?|state|shared|"
@@ -65,6 +65,11 @@ class Volumes:
             for service, mount in mounts
             if database_files.of_server(service, mount)
         }
+        declared = deployed[0].project.get("volumes", {}) if deployed else {}
+        #: The reason for each volume that replicate_volumes does not apply to.
+        self.kept = {name: "driver_opts" for name, each in declared.items() if (each or {}).get("driver_opts")}
+        self.kept |= dict.fromkeys(self.local, "local_volumes")
+        self.kept |= {name: f"the database files of {server}" for name, server in self.databases.items()}
         data = {
             source
             for _service, source, mount in self.binds
@@ -86,10 +91,9 @@ class Volumes:
         return inside(source, self.folders) and self._is_replicable(source)
 
     def storage(self, name: str, driver_options: Mapping[str, str]) -> str:
-        if driver_options.get("type") in EXTERNAL_TYPES and "bind" not in driver_options.get("o", ""):
+        if driver_options.get("type") in EXTERNAL_TYPES:
             return "external"
-        stays = driver_options or name in self.local or name in self.databases
-        return "replicated" if self.replicate and not stays else "local"
+        return "replicated" if self.replicate and name not in self.kept else "local"
 
     def use(self, service: Service, name: str, storage: str) -> dict[str, Any]:
         application = self.report.application
@@ -151,9 +155,6 @@ class Volumes:
             )
 
     def advice(self, name: str) -> str:
-        """Why a volume is local, or how to replicate it."""
-        if name in self.databases:
-            return f"The volume holds the database files of {self.databases[name]}, which are never replicated."
-        if self.replicate:
-            return f"The volume stays local because of {'local_volumes' if name in self.local else 'driver_opts'}."
-        return f"Replicate it with {setting(replicate_volumes=True)}."
+        """Returns why a volume is local, or how to replicate it."""
+        offer = f"Replicate it with {setting(replicate_volumes=True)}."
+        return f"The volume stays local because of {self.kept[name]}." if name in self.kept else offer

@@ -254,42 +254,37 @@ def test_a_file_above_a_limit_is_named(query, tmp_path, text, big):
 
 @needs_compose
 @pytest.mark.parametrize(
-    ("name", "text", "ignored", "tracked", "warns"),
+    ("name", "text", "ignored", "tracked", "named"),
     [
-        (".env", "DB_PASSWORD=hidden", False, False, True),
-        (".env", "export SECRET_KEY_BASE='hidden-value'", True, True, True),
-        (".env", "DB_PASSWORD=hidden", True, False, False),
-        ("api.env", "URL=postgres://shop:hidden@db/shop", False, False, True),
-        ("api.env", "PORT=80\nTOKEN=\nPASSWORD=${PWD}\nURL=redis://:${PWD}@cache", False, True, False),
-        ("token", "hidden", False, False, True),
+        (".env", "export SECRET_KEY_BASE='hidden-value'", True, True, "SECRET_KEY_BASE"),
+        (".env", "DB_PASSWORD=hidden", True, False, ""),
+        (".env", "DB_PASSWORD=hidden\nSECRET_ID=hidden\nPASS=1234", False, False, "DB_PASSWORD, SECRET_ID, PASS"),
+        ("api.env", "A=postgres://shop:hidden@db/shop\nB=jdbc:mysql://db?password=hidden", False, False, "A, B"),
+        ("api.env", "SENTRY_DSN=https://hidden@example.com/1\nKEY_2=hidden-2", False, False, "SENTRY_DSN, KEY_2"),
+        ("api.env", "PORT=80\nTOKEN=\nPASSWORD=${PWD}\nURL=redis://:${PWD}@cache\nDSN=mysql://a@db", False, True, ""),
+        (".env", "MAX_TOKENS=4096\nAUTH_TOKEN_HEADER=Authorization\nCACHE_KEY_PREFIX=shopcache", False, True, ""),
+        (".env", f"TLS_KEY=/run/a.pem\nSECRET_NAME=shop-2024\nROUTING_KEY=orders\nSHA={'a1' * 20}", False, True, ""),
+        ("token", "hidden", False, False, "secrets"),
     ],
 )
-def test_secrets_that_reach_git_cause_a_warning(query, tmp_path, name, text, ignored, tracked, warns):
+def test_secrets_that_reach_git_cause_a_warning(query, tmp_path, name, text, ignored, tracked, named):
     compose_file = "services: {api: {image: a, env_file: api.env, secrets: [a]}}\nsecrets: {a: {file: token}}"
     write(tmp_path, {"compose.yml": compose_file, "api.env": "", "token": "", name: text, ".gitignore": name * ignored})
     for arguments in (["init"], ["add", "--force", name if tracked else "compose.yml"]):
         subprocess.run(["git", *arguments], cwd=tmp_path, check=True)
     warnings = query({"name": "shop", "compose_file": "compose.yml", "secrets": {"a": "b"}})[0]["warnings"]
-    assert [each.split()[0] for each in warnings if "vault" in each] == [str(tmp_path / name)] * warns
+    assert re.findall(r"(\S+) has (.+?) in plain", " ".join(warnings)) == [(str(tmp_path / name), named)] * bool(named)
     assert "hidden" not in str(warnings)
 
 
 @needs_compose
 def test_only_allowed_host_paths_are_reached(query, tmp_path):
-    options = {
-        "overlay": {"type": "overlay", "device": "/srv/a", "o": "lowerdir=/etc/sutazai:/var/lib/postgresql"},
-        "journal": {"type": "ext4", "device": "/srv/a", "o": "journal_path=/dev/sda"},
-        "template": {"type": "tmpfs", "device": "/etc", "o": 'size={{"1,bi"}}nd'},
-        "parent": {"type": "ext4", "device": "/srv/a/link/../b"},
-        "socket": {"type": "none", "device": "//run", "o": "bind"},
-        "good-bind": {"type": "none", "device": "/srv/a/b", "o": "bind,ro"},
-        "good-cifs": {"type": "cifs", "device": "//192.0.2.1/a", "o": "username=a,password=b,vers=3.0"},
-    }
-    sources = {**{name: name for name in options}, "proc": "/proc/1/root/etc", "expanded": '/srv/a/{{".."}}'}
+    devices = {"parent": "/srv/a/link/../b", "socket": "//run", "outside": "/etc", "good-bind": "/srv/a/b"}
+    sources = {**{name: name for name in devices}, "proc": "/proc/1/root/etc", "expanded": '/srv/a/{{".."}}'}
     services = {name: {"image": "a", "volumes": [f"{source}:/data"]} for name, source in sources.items()}
     write(tmp_path, {"code/main.py": "", "state/ca.key": "key"})
     services["dockerfile"] = {"build": {"context": "code", "dockerfile": "../state/ca.key"}}
-    volumes = {name: {"driver_opts": each} for name, each in options.items()}
+    volumes = {name: {"driver_opts": {"o": "bind,ro", "device": each}} for name, each in devices.items()}
     allow = {"host_paths": ["/srv/a", "/proc", "//run"]}
     found = error(query, {"name": "shop", "services": services, "volumes": volumes, "allow": allow})
     assert set(re.findall(r"service (\S+), key", found)) == {name for name in services if "good" not in name}

@@ -44,8 +44,8 @@ def test_named_volumes_are_replicated_unless_they_must_stay_local(tmp_path):
         environment: {DB: "sqlite:////files/a"}
         volumes: [work:/files, {type: volume, source: work, target: /in, volume: {subpath: ./a/b/}}]
       db: {image: "example.com:5000/mariadb:11", volumes: [rows:/custom, dumps:/backups]}
-      own: {image: a, volumes: [pages:/var/lib/postgresql/data, fast:/fast, nfs:/nfs]}
-      reader: {image: a, volumes: [rows:/rows:ro]}
+      own: {image: a, volumes: [pages:/var/lib/postgresql/data, fast:/fast, nfs:/nfs], tmpfs: "/a:mode=01777"}
+      reader: {image: a, volumes: [rows:/rows:ro, {type: tmpfs, target: /mode, tmpfs: {mode: 1023}}]}
     volumes: {work: {}, rows: {}, dumps: {}, pages: {}, fast: {}, nfs: {driver_opts: {type: nfs, device: ":/x"}}}
     """
     found, problems = build(tmp_path, text, replicate_volumes=True, local_volumes=["fast"])
@@ -62,6 +62,32 @@ def test_named_volumes_are_replicated_unless_they_must_stay_local(tmp_path):
     assert {each["source"] for each in api["swarm"]["mounts"]} == {"shop.work"}
     for phrase in ("database files of db", "api may keep SQLite", "because of local_volumes"):
         assert phrase in " ".join(found["warnings"])
+    found, (subpath,) = build(tmp_path, text.replace("source: work", "source: nfs"), local_volumes=["fast"])
+    offers = [each.split()[2] for each in (*found["warnings"], subpath.remedy) if "replicate_volumes" in each]
+    assert offers == ["shop_work", "shop_dumps"]
+
+
+@pytest.mark.parametrize(
+    ("kind", "options", "rejected"),
+    [
+        ("nfs", 'addr=10.0.0.9, rw, nfsvers=4,_netdev,nofail,namlen=255,lazytime,suid,dev,context="a:b,c"', ""),
+        ("cifs", "workgroup=a,nodfs,mapposix,echo_interval=9,noforceuid,nocase,password=a,,b=c d", ""),
+        ("ext4", "defaults,noatime,discard,errors=remount-ro,data=ordered,commit=60,user_xattr,acl", ""),
+        ("xfs", "pquota,inode64,logbufs=8,nouuid,logdev=/srv/a/log", ""),
+        *[("btrfs", "subvol=@data,compress=zstd:3,space_cache=v2", ""), ("nfs4", "addr=bind,nordirplus,softreval", "")],
+        *[("tmpfs", "huge=within_size,noswap", ""), ("smb3", "", ""), ("", "bind", ""), ("none", "bind", "")],
+        *[("overlay", "lowerdir=/hidden", "type"), ("", "ro", "type"), ("cifs", "pass=a,,hidden={{.A}}", "pass")],
+        *[("tmpfs", 'size={{"1,bi"}}nd', "size"), ("nfs", "{{.hidden}}", "o"), ("xfs", "rtdev=/srv/a/../b", "rtdev")],
+        *[("cifs", f"password=hidden,,{name}", name) for name in ("bind", "rbind", "remount", "move")],
+        *[("ext4", f"ro,{name}=/hidden", name) for name in ("device", "logdev", "journal_path", "journal_dev")],
+    ],
+)
+def test_driver_opts_reach_only_allowed_paths(tmp_path, kind, options, rejected):
+    given = {"device": "//a/b" if kind in ("nfs4", "smb3") else "/srv/a", "o": options, "type": kind}
+    text = f"services: {{api: {{image: a, volumes: [work:/a]}}}}\nvolumes: {{work: {{driver_opts: {given}}}}}"
+    found, problems = build(tmp_path, text, allow={"host_paths": ["/srv/a"]})
+    assert [f"option {rejected} " in each.what for each in problems] == [True] * bool(rejected)
+    assert "hidden" not in str(problems) and "replicate_volumes" not in str(found["warnings"])
 
 
 NESTED = """
@@ -103,6 +129,7 @@ def test_no_remedy_splits_nested_folders(tmp_path):
         ("{type: volume, source: work, target: /in, volume: {subpath: /b}}", "not a folder in the volume"),
         ("'./{{.Task.Slot}}:/in'", "not a folder in the volume"),
         ("{type: volume, source: .., target: /in}", "starts with a dot"),
+        ("{type: tmpfs, target: /mode, tmpfs: {mode: 1777}}", "does not support this tmpfs"),
         ("./rows:/var/lib/mysql", "need a local volume"),
         ("./settings.yml:/settings.yml", "does not exist"),
         ("./code:/app:ro", "does not exist"),
