@@ -3,7 +3,7 @@
 - name: Take the first backup of each store
   hosts: >-
     {{ groups | sutazai.platform.hosts_with('backup_age') | sutazai.platform.existing_groups(groups)
-       if 'platform_down' not in groups and ansible_limit is undefined and not ansible_check_mode else [] }}
+       if 'platform_down' not in groups and ansible_limit is undefined and not ansible_check_mode | default(false) else [] }}
   become: true
   gather_facts: false
   any_errors_fatal: true

@@ -61,7 +61,7 @@ def _place(application: str, mount: Json) -> tuple[str, str]:
     if source.startswith(f"{application}.") or not options:
         path = f"{source[len(application) + 1 :]}/{mount.get('subpath') or ''}"
         return "replicated" if options else "local", path
-    if "bind" in options.get("o", ""):
+    if {"bind", "rbind"} & set(options.get("o", "").split(",")):
         return "host", options.get("device", "")
     server, _, path = options.get("device", "").rpartition(":")
     address = re.findall(r"(?:^|,)addr=([^,]*)", options.get("o", ""))

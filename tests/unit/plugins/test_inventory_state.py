@@ -97,7 +97,7 @@ def test_a_clone_has_the_same_snapshot_for_the_bucket(state: Path, tmp_path: Pat
 def test_git_ignores_the_plain_keys_of_an_older_snapshot(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / "snapshot/state").mkdir(parents=True)
     (tmp_path / "snapshot/state/identity.keys").write_text("plain")
-    monkeypatch.setattr(controller, "Repository", lambda *_: SimpleNamespace())
+    monkeypatch.setattr(controller, "Repository", lambda *_: SimpleNamespace(identity=str))
     monkeypatch.setattr(controller, "download", lambda _, files: (shutil.copytree(tmp_path / "snapshot", files), 0))
     controller.fetch({}, tmp_path / ".state", only_state=True)
     assert (tmp_path / ".state/.gitignore").read_text() == inventory_state.GITIGNORE
