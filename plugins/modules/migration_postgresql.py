@@ -31,6 +31,7 @@ description:
     Run it for each database, and wait until the standbys have the slots in RV(reserved), before the first cutover.
   - V(verify) does the row comparison of V(switch) ahead of it, in the same direction. Run it for each database just before the first cutover.
   - V(report) returns the inventory. V(release) carries a schema change from the active server to the other one, and copies the changed tables again.
+    If the slot or the publication was lost, it copies all tables again.
   - >-
     V(force) makes the old server writable while the new server is down. Changes that were not replicated are missing there. A later rollback of
     V(switch) blocks writes on the new server and reports the rows that only the new server has. Those rows are never deleted.

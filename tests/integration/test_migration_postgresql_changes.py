@@ -248,6 +248,8 @@ def test_the_owner_dumps_and_restores_both_servers_in_every_phase(db: Database) 
     restore_both()
     with db.connect("old", "shop") as owner, pytest.raises(psycopg.errors.InsufficientPrivilege):
         owner.execute("DELETE FROM sutazai_migration.notes")
+    db.run("retire")
+    restore_both()
 
 
 def test_a_table_that_appears_after_the_checks_is_noticed(db: Database) -> None:
@@ -499,7 +501,7 @@ def test_a_forced_rollback_opens_the_old_server_and_keeps_the_rows_of_both(db: D
 
 
 def test_retire_compares_first_and_can_be_repeated_after_a_table_was_dropped(db: Database) -> None:
-    db.both("CREATE TABLE import (line text)")
+    db.both("CREATE TABLE import (line text); CREATE TABLE log (line text)")
     db.refuses("retire", "old server still accepts writes")
     db.run("publish copy switch")
     db.both("DROP TABLE import")
@@ -514,6 +516,17 @@ def test_retire_compares_first_and_can_be_repeated_after_a_table_was_dropped(db:
         (None, 0)
     ]
     db.refuses("force", "was retired")
+    with pytest.raises(Stopped, match="was retired"):
+        db.run("publish")
+    # pg_upgrade fails on a table of the migration.
+    left = "SELECT 1 FROM pg_publication UNION SELECT 1 FROM pg_tables WHERE schemaname ~ '^sutazai'"
+    assert not db.sql("old", f"{left} UNION SELECT 1 FROM pg_class WHERE relreplident = 'f'")
+    with pytest.raises(psycopg.errors.ReadOnlySqlTransaction, match=FENCED):
+        db.sql("old", "DELETE FROM orders")
+    manual = (ROOT / "docs/migrate/stores.md").read_text().split("```sql")[2].split("```")[0]
+    db.sql("old", manual.replace("jarvis_ai", db.name))
+    with db.connect("old", options="") as client:
+        client.execute("DELETE FROM orders")
 
 
 def test_two_databases_move_through_the_task_files_and_earlier_names_are_kept(db: Database, tmp_path: Path) -> None:

@@ -2,13 +2,19 @@
 
 from __future__ import annotations
 
+import subprocess
 from collections.abc import Iterator
 from contextlib import nullcontext
 from typing import Any
+from unittest import mock
 
 import psycopg
 import pytest
-from ansible_collections.sutazai.platform.plugins.module_utils.migration import postgresql_changes, postgresql_release
+from ansible_collections.sutazai.platform.plugins.module_utils.migration import (
+    postgresql_changes,
+    postgresql_compare,
+    postgresql_release,
+)
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_dump import NoDump
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.stopped import Stopped
 from ansible_collections.sutazai.platform.plugins.modules import migration_postgresql
@@ -86,8 +92,9 @@ def assert_equal(case: Case) -> None:
     assert old_objects == new_objects
 
 
-def fail(*_arguments: Any) -> None:
-    raise KeyboardInterrupt
+def interrupt_release(case: Case, point: str) -> None:
+    with mock.patch.object(postgresql_release, point, side_effect=KeyboardInterrupt), pytest.raises(KeyboardInterrupt):
+        case.step("release")
 
 
 @pytest.mark.parametrize("active", ["old", "new"])
@@ -194,15 +201,10 @@ def test_a_migration_tool_with_nothing_to_do_disturbs_nothing(case: Case) -> Non
 
 
 @pytest.mark.parametrize("point", ["pending_shapes", "drain", "run_deferred"])
-def test_an_interrupted_release_blocks_a_rollback_until_it_is_repeated(
-    case: Case, monkeypatch: pytest.MonkeyPatch, point: str
-) -> None:
+def test_an_interrupted_release_blocks_a_rollback_until_it_is_repeated(case: Case, point: str) -> None:
     case.steps("switch")
     migrate(case, "new", MIGRATION)
-    with monkeypatch.context() as patch:
-        patch.setattr(postgresql_release, point, fail)
-        with pytest.raises(KeyboardInterrupt):
-            case.step("release")
+    interrupt_release(case, point)
     with pytest.raises(Stopped, match="release was interrupted|is not replicating"):
         case.step("-switch")
     ((name,),) = case.run("old", "SELECT subname::text FROM pg_subscription")
@@ -217,6 +219,42 @@ def test_an_interrupted_release_blocks_a_rollback_until_it_is_repeated(
         assert case.run("old", f"SELECT data ->> 'fax' FROM {saved} ORDER BY 1") == [("1",), ("2",)]
     case.steps("release", "-switch")
     assert_equal(case)
+
+
+@pytest.mark.parametrize(
+    ("active", "damage", "point"),
+    [
+        ("old", "restore", ""),
+        ("new", "restore", "create_slot"),
+        ("old", "DROP PUBLICATION {}", "run_deferred"),
+        ("new", "SELECT pg_drop_replication_slot('{}')", "drain"),
+    ],
+)
+def test_a_release_repairs_replication(
+    case: Case, monkeypatch: pytest.MonkeyPatch, active: str, damage: str, point: str
+) -> None:
+    switch = "switch" if active == "old" else "-switch"
+    case.steps(*["switch"] * (active == "new"))
+    ((name,),) = case.run(OTHER[active], "SELECT subname::text FROM pg_subscription")
+    case.run(OTHER[active], f"ALTER SUBSCRIPTION {name} DISABLE")
+    assert eventually(lambda: not case.run(active, "SELECT 1 FROM pg_replication_slots WHERE active"))
+    if damage == "restore":
+        case.run(active, "DROP TABLE readings")  # pg_restore cannot drop a partition's primary key
+        login = f"-h 127.0.0.1 -p {case.servers[active].port} -U {OWNERS[active]} -d shop"
+        pipe = f"./pg_dump {login} --format=custom | ./pg_restore {login} --clean --single-transaction"
+        subprocess.run(["sh", "-c", pipe], cwd=case.servers[active].programs, check=True, timeout=120)
+    else:
+        case.run(active, damage.format(name))
+    migrate(case, active, "INSERT INTO carts VALUES (2); DELETE FROM drafts")
+    case.run(OTHER[active], f"ALTER SUBSCRIPTION {name} ENABLE")
+    monkeypatch.setattr(postgresql_compare, "CATCH_UP_SECONDS", 3)
+    with pytest.raises(Stopped, match="sutazai.platform.migrate.release"):
+        case.step(switch, wait_seconds=1)
+    if point:
+        interrupt_release(case, point)
+    case.steps("release", switch)
+    assert_equal(case)
+    assert case.run("new", "SELECT 1 FROM pg_roles WHERE rolname ~ '^sutazai'") == [(1,)] * (active == "old")
 
 
 def test_a_release_drops_nothing_that_only_the_subscriber_has(case: Case) -> None:

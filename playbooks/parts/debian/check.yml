@@ -86,6 +86,27 @@
           vars: {patroni_upgrade_step: check}
           when: "'postgresql' in group_names"
 
+        # pg_upgrade fails on the migration's tables, although its own check passes.
+        - name: Fail if a database has the schema of a migration
+          ansible.builtin.shell:
+            cmd: |
+              set -eo pipefail
+              psql -XAtc 'SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2' postgres | while IFS= read -r name; do
+                PGDATABASE="$name" psql -XAtc "SELECT 'Nothing was changed. Finish the migration of ' || pg_catalog.current_database()
+                  || ', or roll it back to phase 0.' FROM pg_catalog.pg_namespace WHERE nspname = 'sutazai_migration'"
+              done
+            executable: /bin/bash
+          environment:
+            PGPORT: "{{ patroni_postgresql_port | default(platform_postgresql_port | default(5432)) }}"
+            PGUSER: "{{ patroni_superuser | default(platform_postgresql_superuser | default('postgres')) }}"
+          become: true
+          become_user: postgres
+          register: __debian_migrations
+          check_mode: false
+          changed_when: false # read-only
+          failed_when: __debian_migrations.rc != 0 or __debian_migrations.stdout != ''
+          when: "'postgresql' in group_names"
+
         - name: Check that RabbitMQ's queues can be transferred
           ansible.builtin.include_role:
             name: sutazai.platform.rabbitmq

@@ -12,7 +12,11 @@ import struct
 import time
 from collections.abc import Collection, Mapping
 
+from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_inventory_replication import (
+    COMPLETE,
+)
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_sides import (
+    UNDEFINED,
     Way,
     arrived,
     lag_problem,
@@ -24,7 +28,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgre
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_tables import SCHEMA, label
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.stopped import Stopped
 from ansible_collections.sutazai.platform.plugins.module_utils.partitions.ranges import qualified, quote
-from ansible_collections.sutazai.platform.plugins.module_utils.partitions.session import Session
+from ansible_collections.sutazai.platform.plugins.module_utils.partitions.session import Session, code_of, driver
 
 #: The note on the subscriber with the statements that remove the stand-ins.
 STAND_INS = "stand-ins"
@@ -50,15 +54,30 @@ def parse_relation(message: bytes) -> tuple[str, str, set[str]]:
     return schema.decode(), table.decode(), columns
 
 
+def has_gap(source: Session, way: Way) -> bool:
+    """Returns whether the slot cannot deliver all changes. It stops for good at a change from a time without the publication."""
+    if slot(source, way).get("status", "lost") == "lost" or source.rows(COMPLETE, (way.name,)) != [(True,)]:
+        return True
+    # The subscriber may be reading the slot. PostgreSQL drops the temporary copy after an error.
+    probe = f"{way.name[:50]}_probe"
+    source.rows("SELECT pg_copy_logical_replication_slot(%s, %s, true)", (way.name, probe))
+    try:
+        source.rows(RELATIONS, (probe, way.name))
+    except driver.Error as error:
+        if code_of(error) != UNDEFINED:
+            raise
+        return True
+    source.rows("SELECT pg_drop_replication_slot(%s)", (probe,))
+    return False
+
+
 def pending_shapes(source: Session, way: Way) -> Shapes:
     """The subscription must be disabled, because only one session can read a slot."""
     until = time.monotonic() + STOP_SECONDS
-    while (state := slot(source, way)).get("active"):
+    while slot(source, way).get("active"):
         if time.monotonic() >= until:
             raise Stopped(f"The replication slot {way.name} on {way.publisher} is still in use. Run this again.")
         time.sleep(0.05)
-    if state.get("status", "lost") == "lost":
-        raise Stopped(lag_problem(source, way))
     mark(source)
     shapes: Shapes = {}
     for (message,) in source.rows(RELATIONS, (way.name, way.name)):

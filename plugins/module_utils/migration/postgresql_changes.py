@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Mapping
 from typing import Any
 
@@ -98,13 +99,16 @@ def stands_alone(each: Definition) -> bool:
 class Changes:
     """Rebuilt tables are dropped and created again. Refilled tables keep their definition. The rows of both are copied again."""
 
-    def __init__(self, way: Way, old: Session, new: Session, given: Mapping[str, Any], resumed: bool) -> None:
+    def __init__(self, way: Way, old: Session, new: Session, given: Mapping[str, Any], note: str, gap: bool) -> None:
+        """`note` is from an interrupted release. With `gap`, the slot is replaced and all tables are copied."""
         self.way, self.scope = way, Scope(old, new, given)
+        copies = json.loads(note) if note.startswith("[") else []
+        self.restarts = gap or bool(copies)
         self.objects = Objects(self.scope)
         sides = [(self.scope.old, self.objects.old), (self.scope.new, self.objects.new)]
         (self.source, ours), (self.target, theirs) = reversed(sides) if way.is_reverse else sides
         self.ours, self.theirs = ({key(each.kind, each.name): each for each in side} for side in (ours, theirs))
-        self.subscribed = set(subscribed(self.target.session, way))
+        self.subscribed = {*subscribed(self.target.session, way), *(self.target.tables.keys() & copies)}
         self.now = fingerprints(self.source.session, self.source.tables, ours)
         self.baseline = read_baseline(self.source.session) or self.guessed_baseline()
         added = added_entries(self.scope, way) if way.is_reverse else ()
@@ -131,7 +135,10 @@ class Changes:
             if self.dropped or not self.copied <= self.target.tables.keys():
                 raise Stopped(f"{error} Alternatively, apply the schema change to {way.subscriber} too.") from error
             self.refilled, self.drops = set(self.copied), []
-        self.refuse_losses(resumed)
+        if self.restarts:
+            self.refilled |= set(self.names) - self.copied
+            self.copied |= self.refilled
+        self.refuse_losses(resumed=bool(note))
 
     def has_changed(self, name: str) -> bool:
         return self.now.get(name) != self.baseline.fingerprints.get(name)

@@ -39,10 +39,12 @@ from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgre
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_sides import (
     HIDE,
+    MEMBERSHIP,
     Side,
     Way,
     carefully,
     clock,
+    drop_role,
     drop_slot,
     drop_subscription,
     dropping,
@@ -84,7 +86,7 @@ def tidy(side: Side) -> None:
     """Records the state of a migration that an earlier release began, and drops the fence's triggers from an open server."""
     # A step that needs this server reports the failed connection itself.
     with suppress(DatabaseError), sessions(side) as (session,):
-        if not session.rows("SELECT 1 FROM pg_namespace WHERE nspname = %s", (SCHEMA,)):
+        if not session.rows("SELECT 1 FROM pg_namespace WHERE nspname = %s", (SCHEMA,)) or read_note(session, RETIRED):
             return
         own_schema(session)
         closed = is_closed(session)
@@ -216,12 +218,7 @@ def unpublish(way: Way) -> dict[str, Any]:
     return {"changed": changed or bool(says), "done": True, "says": says}
 
 
-def clean(session: Session, way: Way) -> bool:
-    """Restores the replica identities, and drops the migration's role and schema. Returns whether there was anything."""
-    if session.rows("SELECT 1 FROM pg_roles WHERE rolname = %s", (way.role,)):
-        session.run(f"DROP OWNED BY {way.role}; DROP ROLE {way.role}")
-    if not session.rows("SELECT 1 FROM pg_namespace WHERE nspname = %s", (SCHEMA,)):
-        return False
+def restore_identities(session: Session) -> None:
     for number, statement in session.rows(f"SELECT number, statement FROM {SCHEMA}.undo ORDER BY number DESC"):
         try:
             outside = statement.startswith("DROP INDEX CONCURRENTLY")
@@ -230,12 +227,35 @@ def clean(session: Session, way: Way) -> bool:
             if code_of(error.__cause__ or error) not in GONE:
                 raise
         session.run(f"DELETE FROM {SCHEMA}.undo WHERE number = {number}")
+
+
+def clean(session: Session, way: Way) -> bool:
+    """Restores the replica identities, and drops the migration's role and schema. Returns whether there was anything."""
+    drop_role(session, way)
+    if not session.rows("SELECT 1 FROM pg_namespace WHERE nspname = %s", (SCHEMA,)):
+        return False
+    restore_identities(session)
     # One transaction would lock all tables, in another order than the clients do.
     for table, names in session.rows(OWN_TRIGGERS):
         statements = [f"DROP TRIGGER IF EXISTS {quote(name)} ON {table}" for name in names]
         carefully(session, f"drop the migration's triggers on {table}", statements)
     carefully(session, "drop the migration schema", [dropping(SCHEMA)])
     return True
+
+
+def keep_only_fence(old: Session, forward: Way) -> None:
+    """Removes the rest of the migration from the retired server. The notes become a view, because pg_upgrade fails on hidden tables."""
+    if tables := [name for (name,) in old.rows(f"SELECT tablename FROM pg_tables WHERE schemaname = '{SCHEMA}'")]:
+        old.run(f"DROP PUBLICATION IF EXISTS {forward.name}")
+        restore_identities(old)
+        notes = f"('{SIDE}', 'closed'), ('{RETIRED}', {literal(read_note(old, RETIRED))})"
+        statements = [
+            MEMBERSHIP.format(schema=SCHEMA, action="DROP"),
+            *(f"DROP TABLE {SCHEMA}.{name}" for name in tables),
+            f"DROP FUNCTION IF EXISTS {SCHEMA}.gate() CASCADE",
+            f"CREATE VIEW {SCHEMA}.notes (name, value) AS VALUES {notes}",
+        ]
+        carefully(old, "drop the migration's tables", [*statements, HIDE])
 
 
 def check_retire(forward: Way, back: Way, given: Mapping[str, Any], repair: bool) -> dict[str, Any]:
@@ -281,13 +301,15 @@ def check_retire(forward: Way, back: Way, given: Mapping[str, Any], repair: bool
 def retire(forward: Way, back: Way, given: Mapping[str, Any], slots: Slots) -> dict[str, Any]:
     """Stops reverse replication. The old server keeps rejecting writes."""
     checked = check_retire(forward, back, given, repair=True)
-    says = list(checked.get("says", []))
+    says, reached = list(checked.get("says", [])), True
     with sessions(back.publisher) as (new,):
         try:
             with sessions(back.subscriber) as (old,):
-                write_note(old, RETIRED, clock(old))
+                if not read_note(old, RETIRED):
+                    write_note(old, RETIRED, clock(old))
                 drop_subscription(old, back)
         except DatabaseError:
+            reached = False
             says.append("The old server is unreachable and was not changed.")
             # Its connection may still be open.
             new.rows(
@@ -299,6 +321,10 @@ def retire(forward: Way, back: Way, given: Mapping[str, Any], slots: Slots) -> d
         new.run(f"DROP PUBLICATION IF EXISTS {back.name}")
         clean(new, back)
         keep_target(new)
+    # This comes last, because `ways` finds the names of an earlier release by the old server's publication.
+    if reached:
+        with sessions(back.subscriber) as (old,):
+            keep_only_fence(old, forward)
     return {
         "changed": True,
         "done": True,

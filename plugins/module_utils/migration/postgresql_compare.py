@@ -234,9 +234,7 @@ def pairs(way: Way, source: Session, target: Session) -> list[tuple[Table, Table
     tables, others = read_tables(source), read_tables(target)
     names = [label(schema, name) for schema, name in source.rows(PUBLISHED, (way.name,))]
     if not names:
-        raise Stopped(
-            f"{way.publisher} has no publication for the migration. Run phase 1 again with -e migration_repeat=true."
-        )
+        raise Stopped(f"{way.publisher} has no publication for the migration. {way.remedy}")
     for name in names:
         if name not in tables or name not in others:
             raise Stopped(f"{name} is published, but is not a table on both servers. Use the same definition on both.")

@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_checks import refuse_forced
+from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_checks import RETIRED, refuse_forced
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgresql_deferred import (
     pending,
     run_deferred,
@@ -28,6 +28,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgre
     carefully,
     lag_problem,
     own_schema,
+    read_note,
     sessions,
     slot,
     subscription,
@@ -53,6 +54,10 @@ def publish(way: Way, given: dict[str, Any]) -> dict[str, Any]:
     """Creates the new database if needed, and publishes the tables. The replica identities come first, or UPDATE would fail."""
     with sessions(way.publisher) as (old,):
         refuse_forced(old)
+        if read_note(old, RETIRED):
+            raise Stopped(
+                "The old server was retired. To migrate it again, first open it as docs/migrate/stores.md describes."
+            )
     says = create_target(way.publisher, way.subscriber, given)
     with sessions(way.publisher, way.subscriber) as (old, new):
         add_anchor(old, new)

@@ -30,6 +30,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgre
     Way,
     carefully,
     clock,
+    drop_role,
     drop_slot,
     drop_subscription,
     read_note,
@@ -155,6 +156,7 @@ def reconcile(forward: Way, back: Way, given: Mapping[str, Any], slots: Slots) -
         end_sessions(new, clock(new), time.monotonic() + given["pause_seconds"])
         slots.let_go(back.name)
         drop_slot(new, back)
+        drop_role(new, back)
         drop_slot(old, forward)
         new.run(f"DROP PUBLICATION IF EXISTS {back.name}")
         found = {table.label: rows_only_on_new(old, new, there[table.label], table) for table in shared}

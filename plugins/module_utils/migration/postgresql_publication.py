@@ -35,9 +35,7 @@ def carried(session: Session, way: Way) -> dict[str, list[str]]:
 def published_tables(session: Session, way: Way) -> list[Table]:
     names, tables = carried(session, way), read_tables(session)
     if not names:
-        raise Stopped(
-            f"{way.publisher} has no publication for the migration. Run phase 1 again with -e migration_repeat=true."
-        )
+        raise Stopped(f"{way.publisher} has no publication for the migration. {way.remedy}")
     # A published table that has become a partition is replicated through its parent.
     return [tables[name] for name in names if name in tables]
 

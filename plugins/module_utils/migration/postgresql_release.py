@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import json
 import math
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
@@ -14,6 +15,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgre
     Shapes,
     add_stand_ins,
     drain,
+    has_gap,
     pending_shapes,
     remove_stand_ins,
 )
@@ -52,6 +54,8 @@ from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgre
     RELEASING,
     Way,
     carefully,
+    create_slot,
+    drop_slot,
     dropping,
     read_note,
     replicating,
@@ -95,7 +99,7 @@ def release(forward: Way, back: Way, given: Mapping[str, Any], slots: Slots, che
         if not check:
             remove_stand_ins(target)
             add_anchor(source, target)
-        changes = Changes(way, old, new, given, resumed=bool(interrupted))
+        changes = Changes(way, old, new, given, read_note(target, RELEASING), has_gap(source, way))
         if changes.copied:
             refuse_blockers(server_entries(old, new, given, started=False))
         copied = ", ".join(sorted(changes.copied)) or "none"
@@ -119,20 +123,27 @@ def replace_schema(changes: Changes, given: Mapping[str, Any]) -> None:
     """Gives the subscriber the new schema, and applies the pending changes of the unchanged tables."""
     way, source, target = changes.way, changes.source.session, changes.target.session
     was_releasing = read_note(target, RELEASING)
-    write_note(target, RELEASING, "yes")
+    write_note(target, RELEASING, json.dumps(changes.names) if changes.restarts else "yes")
     # PostgreSQL does not drop a table whose copy has failed while it is subscribed.
     if unfinished := {label(*row) for row in target.rows(UNFINISHED, (way.name,))}:
         unsubscribe(changes, unfinished)
     target.run(f"ALTER SUBSCRIPTION {way.name} DISABLE")
     try:
         wait_for_workers(target, way)
-        shapes = pending_shapes(source, way)
+        shapes = {} if changes.restarts else pending_shapes(source, way)
         with target.transaction():
             rebuild(changes, shapes)
     except Exception:
         target.run(f"ALTER SUBSCRIPTION {way.name} ENABLE")
         write_note(target, RELEASING, was_releasing)
         raise
+    if changes.restarts:
+        # The publication must be older than the slot. It gets its tables when they are copied.
+        source.run(
+            f"DROP PUBLICATION IF EXISTS {way.name}; CREATE PUBLICATION {way.name} WITH (publish_via_partition_root = true)"
+        )
+        drop_slot(source, way)
+        create_slot(source, way)
     unsubscribe(changes, carried(source, way).keys() - (set(changes.names) - changes.copied))
     drain(source, way, given["wait_seconds"])
     remove_stand_ins(target)

@@ -26,9 +26,9 @@ from ansible_collections.sutazai.platform.plugins.module_utils.partitions.sessio
     driver,
 )
 
-IN_USE, UNDEFINED = "55006", "42704"
+IN_USE, UNDEFINED, EXISTS = "55006", "42704", "42710"
 BACK = "_back"
-#: The note on the subscriber that is set while a release rebuilds and copies tables.
+#: The note on the subscriber that is set while a release rebuilds and copies tables. If it replaces the slot, the note lists them in JSON.
 RELEASING = "releasing"
 APPLICATION = "sutazai.platform.migration_postgresql"
 #: Both servers write the same values as the same text. A superuser's statements that have a password in them go into no log.
@@ -212,10 +212,9 @@ class Way:
 
     @property
     def remedy(self) -> str:
-        """What to do when the subscriber can no longer catch up."""
-        if self.is_reverse:
-            return "See 'Repair replication' in docs/migrate/stores.md#postgresql."
-        return "Roll back phase 1 and run it again."
+        """Returns what to do when the subscriber can no longer catch up."""
+        other = "First save any rows that only it has" if self.is_reverse else "In phase 1, roll back instead"
+        return f"Run sutazai.platform.migrate.release, which replaces all rows on {self.subscriber}. {other}."
 
     @property
     def old_and_new(self) -> tuple[Side, Side]:
@@ -399,7 +398,25 @@ def lag_problem(session: Session, way: Way, examine: bool = True) -> str:
     if there["status"] == "lost":
         return f"{way.publisher} has removed WAL that was not replicated yet (max_slot_wal_keep_size). {way.remedy}"
     state = f"{there['behind_bytes']} bytes of WAL behind" if there["active"] else "not replicating from"
-    return " ".join([f"{way.subscriber} is {state} {way.publisher}.", *(worker_problems(way) if examine else ())])
+    restored = f"If a restore has replaced the publication on {way.publisher}, run sutazai.platform.migrate.release."
+    causes = [*worker_problems(way), restored] if examine else []
+    return " ".join([f"{way.subscriber} is {state} {way.publisher}.", *causes])
+
+
+def create_slot(session: Session, way: Way) -> None:
+    """Creates the slot on the publisher, unless it exists."""
+    if not slot(session, way):
+        session.run("SET statement_timeout = '60s'")
+        try:
+            session.rows(f"SELECT pg_create_logical_replication_slot({literal(way.name)}, 'pgoutput')")
+        except driver.Error as error:
+            if code_of(error) != EXISTS:  # Patroni was faster
+                raise Stopped(
+                    f"{way.publisher} did not create the replication slot within 60 s. Creating a "
+                    f"slot waits for all running transactions: {error}"
+                ) from error
+        finally:
+            session.run("RESET statement_timeout")
 
 
 def drop_slot(session: Session, way: Way) -> None:
@@ -429,6 +446,12 @@ def drop_subscription(session: Session, way: Way) -> None:
         session.run(f"ALTER SUBSCRIPTION {way.name} DISABLE")
         session.run(f"ALTER SUBSCRIPTION {way.name} SET (slot_name = NONE)")
         session.run(f"DROP SUBSCRIPTION {way.name}")
+
+
+def drop_role(session: Session, way: Way) -> None:
+    """Drops the role of reverse replication. A dump would have its privileges and settings, which fail in a restore."""
+    if session.rows("SELECT 1 FROM pg_roles WHERE rolname = %s", (way.role,)):
+        session.run(f"DROP OWNED BY {way.role}; DROP ROLE {way.role}")
 
 
 def require(session: Session, way: Way, seconds: float) -> None:

@@ -55,6 +55,8 @@ from ansible_collections.sutazai.platform.plugins.module_utils.migration.postgre
     arrived,
     carefully,
     clock,
+    create_slot,
+    drop_role,
     drop_slot,
     drop_subscription,
     lag_problem,
@@ -78,7 +80,6 @@ from ansible_collections.sutazai.platform.plugins.module_utils.partitions.sessio
 )
 
 TRIES = 5
-EXISTS = "42710"
 
 
 class Switch:
@@ -187,7 +188,7 @@ class Switch:
             refuse_uncarried(self.now, self.given)
             try:
                 self.prepare(source, target)
-                self.create_slot(target)
+                create_slot(target, self.then)
             finally:
                 self.drop(self.then)
         return {
@@ -272,7 +273,7 @@ class Switch:
 
     def create_lasting_slot(self, target: Session) -> None:
         if self.then.publisher.name == "old":
-            self.create_slot(target)
+            create_slot(target, self.then)
             return
         self.create_patroni_slot(target)
         self.slots.wait_for_standbys(target)
@@ -280,21 +281,7 @@ class Switch:
     def create_patroni_slot(self, target: Session) -> None:
         """Patroni drops a slot that is not in its configuration, so the slot is declared first."""
         self.slots.keep(self.then.name)
-        self.create_slot(target)
-
-    def create_slot(self, target: Session) -> None:
-        if not slot(target, self.then):
-            target.run("SET statement_timeout = '60s'")
-            try:
-                target.rows(f"SELECT pg_create_logical_replication_slot({literal(self.then.name)}, 'pgoutput')")
-            except driver.Error as error:
-                if code_of(error) != EXISTS:  # Patroni was faster
-                    raise Stopped(
-                        f"{self.then.publisher} did not create the replication slot within 60 s. Creating a "
-                        f"slot waits for all running transactions: {error}"
-                    ) from error
-            finally:
-                target.run("RESET statement_timeout")
+        create_slot(target, self.then)
 
     def reach(self, target: Session) -> str:
         """The connection string for replication after the switch. The old server gets its own role on the new server."""
@@ -430,12 +417,13 @@ class Switch:
                 end_sessions(session, before, until)
 
     def drop(self, way: Way) -> None:
-        """Subscription and slot, also of a way that was never used."""
+        """Drops the subscription and the slot, and on the new server also the publication and the role."""
         with sessions(way.publisher, way.subscriber) as (publisher, subscriber):
             drop_subscription(subscriber, way)
             if way.publisher.name == "new":
                 self.slots.let_go(way.name)
                 publisher.run(f"DROP PUBLICATION IF EXISTS {way.name}")
+                drop_role(publisher, way)
             drop_slot(publisher, way)
 
 
