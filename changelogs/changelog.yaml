@@ -14,6 +14,7 @@ releases:
       minor_changes:
         - The playbook ``site`` ends with a first backup of each store.
         - Inputs have stated limits, and the time of preflight grows linearly with the hosts.
+        - With ``migration_postgresql_copy_again``, ``migrate.release`` repairs replication after a restore or a lost slot. ``finish`` leaves only the fence on the old server.
         - Volumes may have the type ``smb3``, and a tmpfs mount may state the mode 01777.
         - Phase 1 of a migration rehearses the rollback of volumes and PostgreSQL. A rollback keeps a volume's old files.
         - The migration report names functions that rely on ``search_path``, and clients that would lose ``BYPASSRLS``.

@@ -124,10 +124,7 @@ class ActionModule(ActionBase):
 
     def hold(self, lock: Lock) -> dict[str, Any]:
         requests, inherited = self.options["requests"], self.options["inherited"]
-        applied, last = (
-            max((each.get(key, {}) for each in requests), key=lambda record: record.get("number", 0), default={})
-            for key in FILES
-        )
+        applied, last = newest(requests, "applied"), newest(requests, "state")
         counters = revoked_keys.merged(
             each.get("state", {}).get("keys", {}) for each in [*requests, {"state": inherited}]
         )
@@ -240,6 +237,10 @@ class ActionModule(ActionBase):
             Display().warning(problem)
             return counters, ""
         return revoked_keys.updated(counters, keys, served) if revoke else counters, problem
+
+
+def newest(requests: list[dict[str, Any]], kind: str) -> dict[str, Any]:
+    return dict(max([{}, *(each.get(kind, {}) for each in requests)], key=lambda record: record.get("number", 0)))
 
 
 def refusal(holder: Holder) -> str:

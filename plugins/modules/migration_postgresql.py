@@ -31,7 +31,6 @@ description:
     Run it for each database, and wait until the standbys have the slots in RV(reserved), before the first cutover.
   - V(verify) does the row comparison of V(switch) ahead of it, in the same direction. Run it for each database just before the first cutover.
   - V(report) returns the inventory. V(release) carries a schema change from the active server to the other one, and copies the changed tables again.
-    If the slot or the publication was lost, it copies all tables again.
   - >-
     V(force) makes the old server writable while the new server is down. Changes that were not replicated are missing there. A later rollback of
     V(switch) blocks writes on the new server and reports the rows that only the new server has. Those rows are never deleted.
@@ -123,6 +122,11 @@ options:
     description: Locales that every present and future member of the new cluster has. If omitted, any locale of the leader is accepted.
     type: list
     elements: str
+  copy_again:
+    description: Whether V(release) may replace all rows on the subscriber if the slot or the publication was lost.
+    type: bool
+    default: false
+    version_added: 0.4.0
   skip_comparison:
     description:
       - Whether V(retire) and the rollback of V(copy) continue without comparing the rows. This can lose data.
@@ -341,6 +345,7 @@ ARGUMENTS: dict[str, dict[str, Any]] = {
     "create": {"type": "bool", "default": True},
     "replace": {"type": "bool", "default": False},
     "locales": {"type": "list", "elements": "str"},
+    "copy_again": {"type": "bool", "default": False},
     "skip_comparison": {"type": "bool", "default": False},
     "verified": {"type": "str", "default": ""},
     "pause_seconds": {"type": "float", "default": 2},

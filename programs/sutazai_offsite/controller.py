@@ -112,7 +112,7 @@ def guard_state(settings: Settings, repository: Repository, snapshot: Snapshot) 
 
 def ownership(settings: Settings, repository: Repository, snapshots: list[Snapshot]) -> dict[str, str]:
     """Returns the tags that identify this platform. A copied inventory has the marker, but its hosts have another ID."""
-    last = guard_state(settings, repository, snapshots[-1]) if snapshots else {"id": "", "keys": {}}
+    last: dict[str, Any] = guard_state(settings, repository, snapshots[-1]) if snapshots else {"id": "", "keys": {}}
     own = settings["guard"] or last
     if last["id"] not in ("", own["id"]) and not {"controller", "consul"} & set(settings["take_over"]):
         raise Problem(

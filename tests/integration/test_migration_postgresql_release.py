@@ -92,9 +92,9 @@ def assert_equal(case: Case) -> None:
     assert old_objects == new_objects
 
 
-def interrupt_release(case: Case, point: str) -> None:
+def interrupt_release(case: Case, point: str, **options: bool) -> None:
     with mock.patch.object(postgresql_release, point, side_effect=KeyboardInterrupt), pytest.raises(KeyboardInterrupt):
-        case.step("release")
+        case.step("release", **options)
 
 
 @pytest.mark.parametrize("active", ["old", "new"])
@@ -250,9 +250,12 @@ def test_a_release_repairs_replication(
     monkeypatch.setattr(postgresql_compare, "CATCH_UP_SECONDS", 3)
     with pytest.raises(Stopped, match="sutazai.platform.migrate.release"):
         case.step(switch, wait_seconds=1)
+    with pytest.raises(Stopped, match="migration_postgresql_copy_again"):
+        case.step("release")
     if point:
-        interrupt_release(case, point)
-    case.steps("release", switch)
+        interrupt_release(case, point, copy_again=True)
+    case.step("release", copy_again=True)
+    case.steps(switch)
     assert_equal(case)
     assert case.run("new", "SELECT 1 FROM pg_roles WHERE rolname ~ '^sutazai'") == [(1,)] * (active == "old")
 

@@ -96,10 +96,16 @@ def release(forward: Way, back: Way, given: Mapping[str, Any], slots: Slots, che
             raise Stopped(
                 "The first copy or a cutover is incomplete. Run the interrupted playbook again, then run this again."
             )
+        note, gap = read_note(target, RELEASING), has_gap(source, way)
+        # After a restore of an older backup, only the subscriber has the newer rows.
+        if gap and not (given["copy_again"] or note.startswith("[")):
+            raise Stopped(
+                f"Nothing was changed, because the slot or the publication on {way.publisher} was lost. {way.remedy}"
+            )
         if not check:
             remove_stand_ins(target)
             add_anchor(source, target)
-        changes = Changes(way, old, new, given, read_note(target, RELEASING), has_gap(source, way))
+        changes = Changes(way, old, new, given, note, gap)
         if changes.copied:
             refuse_blockers(server_entries(old, new, given, started=False))
         copied = ", ".join(sorted(changes.copied)) or "none"

@@ -213,8 +213,9 @@ class Way:
     @property
     def remedy(self) -> str:
         """Returns what to do when the subscriber can no longer catch up."""
-        other = "First save any rows that only it has" if self.is_reverse else "In phase 1, roll back instead"
-        return f"Run sutazai.platform.migrate.release, which replaces all rows on {self.subscriber}. {other}."
+        other = "First save any rows that only it has" + ("" if self.is_reverse else ". In phase 1, roll back instead")
+        release = "sutazai.platform.migrate.release with -e migration_postgresql_copy_again=true"
+        return f"Run {release}, which replaces all rows on {self.subscriber}. {other}."
 
     @property
     def old_and_new(self) -> tuple[Side, Side]:

@@ -28,6 +28,7 @@
         locales: "{{ __migration_postgresql_locales if __with_patroni else omit }}"
         pause_seconds: "{{ __migration_postgresql_host.migration_postgresql_pause_seconds | default(omit) }}"
         sequence_reserve: "{{ __migration_postgresql_host.migration_postgresql_sequence_reserve | default(omit) }}"
+        copy_again: "{{ __migration_postgresql_host.migration_postgresql_copy_again | default(omit) }}"
         skip_comparison: "{{ __migration_postgresql_host.migration_postgresql_skip_comparison | default(omit) }}"
         verified: "{{ __migration_postgresql_verified[__migration_postgresql_database.name].verified | default(omit) }}"
         poolers: "{{ __migration_postgresql_poolers }}"
