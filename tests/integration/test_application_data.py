@@ -209,7 +209,7 @@ def test_exactly_the_edits_that_leave_data_behind_are_refused(platform, seed, re
     [
         ({}, {"postgres": CHOICES["postgres"][2]}, "shop/postgresql: to keep using it, set `stores: {db: postgresql}`"),
         ({"stores": "none"}, {}, "shop/volumes/rows: to keep using it, set `stores: {db: none}`"),
-        ({}, {"volume": "media"}, "shop/volumes/uploads: to keep using it, keep the service api with"),
+        ({}, {"volume": "media"}, "shop/volumes/uploads: to keep using it, keep the volume local"),
         ({"storage": "replicated"}, {}, "`replicate_volumes: true` and the group volumes"),
     ],
 )

@@ -216,12 +216,15 @@ class Comparison:
         conditions = {
             "replicated": f"{setting(replicate_volumes=True)} and the group volumes, outside local_volumes"
             + (f", with the subpath {subpath}" if subpath else ", without a subpath"),
-            "local": f"{setting(local_volumes=[volume])} if volumes are replicated, and no `mode: global`",
+            "local": f"the volume local (with {setting(local_volumes=[volume])} if volumes are replicated) and its service without `mode: global`",
             "global": f"`mode: global`, and {setting(local_volumes=[volume])} if volumes are replicated",
             "host": f"{mount['path']} on the same nodes ({service['hosts']})",
         }
         condition = conditions.get(storage, f"driver_opts for {mount['path']} on the {storage}")
-        return source, f"keep the service {name} with {keep}, no other volume below that path, and {condition}"
+        return source, (
+            f"keep {condition}. The Compose file or the application's entry must also keep {keep}, without another "
+            "volume below that path"
+        )
 
     def mounts(self) -> Losses:
         losses: Losses = {}

@@ -25,7 +25,11 @@ def listing(found: dict[str, list[catalog.Backup]], application: str) -> list[st
             if each.application == application and each.parts:
                 state = f"lacks {', '.join(each.missing)}" if each.missing else "complete"
                 state += ", dated in the future" * each.is_future
-                state += f", kept as the last backup of {', '.join(last[each.time])}" if each.time in last else ""
+                state += (
+                    f", kept because later backups may lack data of {', '.join(last[each.time])}"
+                    if each.time in last
+                    else ""
+                )
                 rows.setdefault(f"{each.time}  {each.reason}, {state}", []).append(host)
     return [f"Backups of {application}:", *(f"  {row} on {', '.join(rows[row])}" for row in sorted(rows))]
 

@@ -75,7 +75,7 @@ def test_the_last_backup_of_abandoned_data_stays_until_it_is_released(restoring,
     catalog, newer = restoring.catalog, [each for day in (3, 4, 5, 6) for each in saved(day, **later)]
     found = catalog.backups(json.dumps([*saved(1), *saved(2), *newer]))
     assert catalog.expired(found, "shop", 1, 20 * catalog.DAY) == [found[0], *found[2:4]]
-    assert f"kept as the last backup of {kept} on a" in restoring.listing({"a": found}, "shop")[2]
+    assert f"kept because later backups may lack data of {kept} on a" in restoring.listing({"a": found}, "shop")[2]
     assert catalog.expired(found, "shop", 1, 20 * catalog.DAY, [found[1].time]) == found[:4]
     assert catalog.unscheduled(found, {"applications": {}, "expire": {"shop": [found[1].time]}}) == [found[1]]
 
