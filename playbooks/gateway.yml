@@ -121,7 +121,16 @@
 
 # Otherwise, a rebuild would restore the revoked keys. site.yml uploads these files after its other layers.
 - name: Upload the inventory to the bucket if the platform has revoked a key
-  ansible.builtin.import_playbook: parts/offsite/controller.yml
-  when:
-    - __down_groups is undefined
-    - __guard_held.results | default([]) | selectattr('revoked', 'defined') | selectattr('revoked') | list | length > 0
+  hosts: "{{ ['gateways', 'load_balancers'] | sutazai.platform.existing_groups(groups) }}"
+  gather_facts: false
+  run_once: true
+  any_errors_fatal: true
+  tags: [gateway, gateways, load_balancers]
+  tasks:
+    - name: Upload the state directory and the inventory
+      ansible.builtin.include_role:
+        name: sutazai.platform.offsite
+        tasks_from: controller
+      when:
+        - platform_backup_bucket | default('') | length > 0 and __down_groups is undefined
+        - __guard_held.results | default([]) | selectattr('revoked', 'defined') | selectattr('revoked') | list | length > 0

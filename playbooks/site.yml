@@ -89,6 +89,7 @@
 - name: Take the first backups
   ansible.builtin.import_playbook: parts/backup/first.yml
   vars: *connection
+  tags: first_backup
 - name: Run the smoke test
   ansible.builtin.import_playbook: smoke_test.yml
   vars:

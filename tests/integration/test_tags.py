@@ -15,9 +15,9 @@ from tests.integration.noting_roles import Platform
 from tests.quality.project import CHECKOUT, ROLES, load_yaml, roles, text_of
 
 IMPORTED = [Path(play["ansible.builtin.import_playbook"]) for play in load_yaml(CHECKOUT / "playbooks/site.yml")]
-CHECKS = ("preflight", "check_skipped_stores", "check_data", "check_routes")
+NO_LAYERS = ("preflight", "check_skipped_stores", "check_data", "check_routes", "first")
 #: A layer that site.yml imports in parts has the name of their folder.
-LAYERS = list(dict.fromkeys(path.parent.name or path.stem for path in IMPORTED if path.stem not in CHECKS))
+LAYERS = list(dict.fromkeys(path.parent.name or path.stem for path in IMPORTED if path.stem not in NO_LAYERS))
 #: Other roles use these; they are no part of the platform by themselves.
 HELPERS = set(components.table().included)
 COMPONENTS = sorted(set(roles()) - HELPERS)
@@ -138,7 +138,8 @@ def test_what_is_restarted_by_a_name_is_set_up_by_it(playbooks, name):
 def test_a_failing_application_cannot_prevent_monitoring_and_backups(playbooks):
     tasks = [task for play in playbooks["site"] for task in play.tasks if "always" not in task[1]]
     first = next(index for index, (name, _) in enumerate(tasks) if name.startswith("sutazai.platform.applications : "))
-    assert [name for name, tags in tasks[first:] if not {"application_services", "smoke_test"} & tags] == []
+    last = {"application_services", "first_backup", "smoke_test"}  # the backups' timers are installed earlier
+    assert [name for name, tags in tasks[first:] if not last & tags] == []
 
 
 def test_the_manual_has_every_tag():

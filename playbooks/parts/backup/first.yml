@@ -1,5 +1,6 @@
 ---
 # Backs up each store that has no backup on any host. A new member is left to its timer, because its backup could hide the others' in a restore.
+# So is a Chroma shard that waits for a restore.
 - name: Take the first backup of each store
   hosts: >-
     {{ groups | sutazai.platform.hosts_with('backup_age') | sutazai.platform.existing_groups(groups)
@@ -14,7 +15,7 @@
       {%- set found = [] -%}
       {%- for each in __roles if each.role not in __others -%}
       {%- set ages = ansible_play_hosts | map('extract', hostvars) | map(attribute='__' ~ each.role ~ '_backup_age.backups', default=[]) -%}
-      {%- set _ = found.extend([] if ages | select | list else [each]) -%}
+      {%- set _ = found.extend([] if ages | select | list or each.role == 'chroma' and __chroma_waiting.status == 200 else [each]) -%}
       {%- endfor -%}
       {{ found }}
   tasks:
