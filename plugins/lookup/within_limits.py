@@ -13,7 +13,8 @@ description:
 """
 
 EXAMPLES = r"""
-- hosts: "{{ lookup('sutazai.platform.within_limits', 'all') }}"
+- name: Check the inventory's size before Ansible loads its variables
+  hosts: "{{ lookup('sutazai.platform.within_limits', 'all') }}"
 """
 
 import itertools
