@@ -141,6 +141,7 @@ class ActionModule(ActionBase):
         state = {
             "id": inherited.get("id") or last.get("id") or lock.run["id"].removeprefix("run-"),
             "number": last.get("number", 0) + (not nested),
+            "run": last.get("run") if nested else lock.run["id"],
             "operator": lock.run["operator"],
             "keys": counters,
         }
@@ -158,20 +159,20 @@ class ActionModule(ActionBase):
         revoked = any(count % 2 == 0 for count in counters.values())
         return {"refusal": "", "older": older, "held": True, "state": state, "revoked": revoked}
 
-    def operator_after(self, number: int) -> str:
-        """Returns the operator of the host's last run if that run has a higher number, or else ""."""
+    def operator_after(self, number: int, run: Holder) -> str:
+        """Returns the operator of the host's last run if that is another run with a higher number, or else ""."""
         last = self.read(STATE)
-        return str(last["operator"]) if last.get("number", 0) > number else ""
+        return str(last["operator"]) if last.get("number", 0) > number and last.get("run") != run["id"] else ""
 
     def keep(self, lock: Lock, number: int) -> str:
         """Makes the lock final, or returns the refusal."""
         evicted = {name: alive for each in self.options["requests"] for name, alive in each.get("evicted", {}).items()}
         if holders := lock.renew(evicted):
             return refusal(holders[0])
-        if name := self.operator_after(number - 1):  # this run was suspended after its request
+        if name := self.operator_after(number - 1, lock.run):  # this run was suspended after its request
             lock.release()
             return f"{name} has started a later run. Pull, and repeat the command."
-        lock.keep_in_background(lambda: self.operator_after(number))
+        lock.keep_in_background(lambda: self.operator_after(number, lock.run))
         if self.options["last"] and any(evicted.values()):
             Display().warning("This run has taken the lock of another run, and waits until that run has stopped.")
             time.sleep(2 * run_lock.RENEW_SECONDS)
@@ -240,7 +241,8 @@ class ActionModule(ActionBase):
 
 
 def newest(requests: list[dict[str, Any]], kind: str) -> dict[str, Any]:
-    return dict(max([{}, *(each.get(kind, {}) for each in requests)], key=lambda record: record.get("number", 0)))
+    records: list[dict[str, Any]] = [each.get(kind, {}) for each in requests]
+    return max(records, key=lambda record: record.get("number", 0), default={})
 
 
 def refusal(holder: Holder) -> str:

@@ -103,7 +103,7 @@ applied:
   type: dict
   returned: by the step V(request), if there is one
 state:
-  description: The platform's random C(id), the C(number) and C(operator) of its last run, and a counter for each of its C(keys).
+  description: The platform's random C(id), the C(number), ID (C(run)) and C(operator) of its last run, and a counter for each of its C(keys).
   type: dict
   returned: if the host has recorded it
 revoked:

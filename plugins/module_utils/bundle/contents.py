@@ -16,6 +16,7 @@ SEPARATORS = re.compile(r"[,:](?![^\[]*\])")  # not those in [0:2]
 SUBSCRIPT = re.compile(r"(?P<name>[^~].*)\[(?P<first>-?\d+)(?::(?P<last>\d*))?\]")
 APT = ("ansible.builtin.apt", "apt", "ansible.builtin.package", "package")
 PACKAGES = "sutazai.platform.packages"  # of this collection: it installs nothing that is only recommended
+BACKUP_TASKS = ("backup", "backup_age")
 ROLE = ("ansible.builtin.include_role", "ansible.builtin.import_role", "include_role", "import_role")
 IMPORT_PLAYBOOK = ("ansible.builtin.import_playbook", "import_playbook")
 # What would fetch something from elsewhere in a way that no bundle can serve.
@@ -64,7 +65,7 @@ def _of(task, names):
 
 
 def wants(tasks: list[Any]) -> tuple[list[dict[str, Any]], list[RoleUse]]:
-    """What the tasks install, and the roles that they include."""
+    """Returns what the tasks install, and the roles that they include."""
     found, roles = [], []
     for task in flatten(tasks):
         common = {
@@ -81,7 +82,8 @@ def wants(tasks: list[Any]) -> tuple[list[dict[str, Any]], list[RoleUse]]:
                 recommends = module != PACKAGES and arguments.get("install_recommends", True)
                 found.append({"kind": "packages", "names": packages, "recommends": recommends, **common})
         _module, arguments = _of(task, ROLE)
-        if isinstance(arguments, dict) and "name" in arguments:
+        # A backup installs nothing, and its role's name is known only during the run.
+        if isinstance(arguments, dict) and "name" in arguments and arguments.get("tasks_from") not in BACKUP_TASKS:
             if short_name(arguments["name"]) != ARTIFACT_ROLE:
                 roles.append((arguments["name"], common["vars"]))
             elif arguments.get("tasks_from", "main").removesuffix(".yml") == "main":

@@ -8,6 +8,7 @@ import random
 import re
 import shutil
 import subprocess
+import uuid
 from collections import Counter
 from types import SimpleNamespace
 
@@ -29,7 +30,8 @@ def guard(clone, root, keys):
     action._task = SimpleNamespace(check_mode=False)
     action.execute = lambda command: subprocess.check_output(["sh", "-c", command], text=True)
     shutil.rmtree(root / "run", ignore_errors=True)  # the last run's lock has expired
-    lock = run_lock.Lock(action.execute, f"{root}/run", {**run_lock.this_run(False, "site"), "started": 2**50})
+    run = {**run_lock.this_run(False, "site"), "id": uuid.uuid4().hex, "started": 2**50}
+    lock = run_lock.Lock(action.execute, f"{root}/run", run)
     lock.keep_in_background = checks.append
     action.options["requests"] = [action.request(lock)]
     return action.hold(lock)["refusal"], checks
