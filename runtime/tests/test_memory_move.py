@@ -165,6 +165,14 @@ def test_a_page_with_missing_vectors_is_read_again_and_never_copied(platform, mo
     assert (ids(platform.after, "agent"), faults) == (["a", "b"], [])
 
 
+def test_a_collection_that_one_server_lists_twice_is_moved(platform, monkeypatch):
+    store(platform.memory, "agent", {"a": [1, 0]})
+    listed = Server.collections
+    monkeypatch.setattr(Server, "collections", lambda server: listed(server) * 2)
+    platform.run("move")
+    assert ids(platform.after, "agent") == ["a"]
+
+
 def test_an_incomplete_move_is_reported_and_resumed(platform, monkeypatch, capsys):
     (shard,) = platform.shards
     shard.do("POST", "", {"name": "of-another-application"})

@@ -56,12 +56,13 @@ def move(shards: Shards, database: Database, report: Report) -> None:
 
 
 def _collections(shards: Shards) -> list[tuple[Owner, Collection]]:
-    """The agents' collections. Those of other applications stay in Chroma."""
+    """Returns the agents' collections. Those of other applications stay in Chroma."""
     found: dict[Owner, Collection] = {}
     for server in shards.servers:
         for collection in server.collections():
             if owner := owner_of(collection.name.removesuffix(COPY)):
-                if owner in found or collection.name.endswith(COPY):
+                # A server's list can repeat a collection, because agents create others between its pages.
+                if found.get(owner, collection).server is not server or collection.name.endswith(COPY):
                     raise Refused(
                         f"the rebalancing of {collection.name} is incomplete. Run sutazai.platform.scale_memory first"
                     )
