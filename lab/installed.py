@@ -37,11 +37,16 @@ def _ansible(console: Console, settings: Settings, program: str, *arguments: str
 
 
 def install_collection(console: Console, settings: Settings) -> None:
-    """Builds the checkout's tarball and installs it in place of the previous one."""
+    """Builds the tarball of the checkout, or of LAB_COMMIT, and installs it in place of the previous one."""
     settings.project.mkdir(parents=True, exist_ok=True)
     (settings.project / converge.EMPTY_CONFIGURATION).write_text("# Ansible's defaults.\n", encoding="utf-8")
     with tempfile.TemporaryDirectory(dir=settings.project) as scratch:
-        build = ("collection", "build", "--output-path", scratch, str(settings.checkout))
+        source = f"{scratch}/source" if settings.commit else str(settings.checkout)
+        if settings.commit:
+            missing = f"The checkout lacks the commit {settings.commit}. Fetch the whole history."
+            run(console, ["git", "clone", "--shared", "--no-checkout", str(settings.checkout), source], failure=missing)
+            run(console, ["git", "-C", source, "checkout", settings.commit], failure=missing)
+        build = ("collection", "build", "--output-path", scratch, source)
         _ansible(console, settings, "ansible-galaxy", *build, failure="Building the collection failed.")
         (tarball,) = Path(scratch).glob("*.tar.gz")
         install = ("collection", "install", "--force", "--offline", str(tarball))

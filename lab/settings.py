@@ -45,6 +45,7 @@ class Settings:
     bucket: bool = False
     compose_platform: str = "0"
     secrets: str = ""
+    commit: str = ""  # of the collection to install, in place of the checkout
     size: str = ""  # empty until lab.combined.sized has chosen one
 
     @property
@@ -191,6 +192,7 @@ def load(checkout: Path, environment: Mapping[str, str] = os.environ) -> Setting
         debian_mirror=environment.get("LAB_DEBIAN_MIRROR", ""),
         security_mirror=environment.get("LAB_DEBIAN_SECURITY_MIRROR", ""),
         secrets=environment.get("SECRETS", ""),
+        commit=environment.get("LAB_COMMIT", ""),
         purge=environment.get("PURGE", "") not in ("", "0"),
         applications=environment.get("LAB_APPLICATIONS", "") not in ("", "0"),
         bucket=environment.get("LAB_BUCKET", "") not in ("", "0"),

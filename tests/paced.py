@@ -39,12 +39,13 @@ class Paced:
         clients: int = 1,
         repeat: bool = False,
         pause_after_error: float | None = None,
+        first: int = 0,
     ) -> None:
         self.send, self.connect, self.tolerated = send, connect, (NotAcknowledged, *tolerated)
         self.clients, self.pause, self.pause_after_error = clients, pause, pause_after_error or pause
         self.series, self.stopping = Series("paced"), threading.Event()
         self.acknowledged: dict[int, float] = {}  # number: time.monotonic() of the response
-        self._number = self.acknowledged.__len__ if repeat else itertools.count().__next__
+        self._number = self.acknowledged.__len__ if repeat else itertools.count(first).__next__
         self._threads: list[threading.Thread] = []
         self._crash: Exception | None = None
 
@@ -64,6 +65,10 @@ class Paced:
             raise self._crash
 
     __enter__, __exit__ = start, stop
+
+    @property
+    def running(self) -> bool:
+        return bool(self._threads) and not self.stopping.is_set()
 
     def _run(self, client: int) -> None:
         writer, pause = self._writer(), self.pause * client / self.clients

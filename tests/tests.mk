@@ -4,11 +4,13 @@ STAGE = $(BIN)/python -m tests.tools
 # What may be set: make molecule SCENARIO=redis DEBIAN=12; make unit ARGS=-x
 export SUITE ONLY LIST KEEP REUSE KEEP_GOING SCENARIO DEBIAN ARGS
 
-.PHONY: test ci test-due test-all lint quality sanity unit newest integration molecule e2e bench docs site changelog runtime-test runtime-wheel runtime-archive runtime-proto runtime-requirements agent-image
+.PHONY: test ci gate test-due test-all lint quality sanity unit newest integration molecule e2e bench docs site changelog runtime-test runtime-wheel runtime-archive runtime-proto runtime-requirements agent-image
 test: $(VENV_STAMP) ## Run the quick linters and tests, without root (SUITE= runs suites instead; see tests/README.md)
 	@$(STAGE) test
 ci: $(VENV_STAMP) ## Run what CI runs, as root; installs packages and removes the lab (ONLY= selects stages)
 	@$(STAGE) ci
+gate: $(VENV_STAMP) ## Follow one platform from the last release to a rebuild, or resume (ONLY= repeats stages); replaces the lab
+	@$(STAGE) gate
 test-due: $(VENV_STAMP) ## List and run the suites whose sources changed since they passed (LIST=1 only lists them)
 	@$(STAGE) test-due
 test-all: $(VENV_STAMP) ## Run make ci and all suites

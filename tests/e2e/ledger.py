@@ -1,32 +1,27 @@
-"""Runs the failover probe's clients at the pace of the end-to-end tests, and records what was acknowledged."""
+"""Writes numbered records to the platform's stores, and finds those that were acknowledged and are missing."""
 
 from __future__ import annotations
 
-import functools
+import contextlib
 import time
-from collections.abc import Callable, Iterable
+import uuid
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any
 
 import psycopg
 from ansible_collections.sutazai.platform.plugins.module_utils.failover import records
 from ansible_collections.sutazai.platform.plugins.module_utils.failover.edge import (
     PASSAGES_PER_AGENT,
-    PROMPT,
     Client,
     Edge,
     RequestFailed,
 )
-from ansible_collections.sutazai.platform.plugins.module_utils.failover.targets import FIND_LEADER, Postgresql, Settings
+from ansible_collections.sutazai.platform.plugins.module_utils.failover.targets import FIND_LEADER, NotAcknowledged
 
 from tests.paced import Paced, require
 
-__all__ = ["PROMPT", "RETRY_AFTER_SECONDS", "Edge", "Ledger", "eventually", "longest_gap"]
+__all__ = ["RETRY_AFTER_SECONDS", "Edge", "Ledger", "eventually", "longest_gap"]
 
-# Each client waits for its result. A constant rate would overload the model whenever the machine is busy.
-CLIENTS = 4
-PAUSE_SECONDS = 3
-RESULT_SECONDS = 30
-ROWS_PER_SECOND = 5
-MEMORY_PAUSE_SECONDS = 1
 RETRY_AFTER_SECONDS = 0.5
 PATIENCE_SECONDS = 300
 
@@ -42,125 +37,167 @@ def longest_gap(moments: Iterable[float]) -> float:
     return round(records.longest_gap(moments, end=0)[0], 1)
 
 
-class Ledger:
-    """Sends tasks, every other one asynchronously, and repeats a failed request once. Inserts rows one by one.
+class Store(Paced):
+    """One client, which waits for each response. `read` gets some numbers, and returns at least those that the store has.
 
-    With `memory`, one more client stores passages, and another searches them.
+    Numbers start from the clock, so a later ledger of the same run repeats none.
     """
 
-    def __init__(self, edge: Edge, postgresql_hosts: list[str], password: str, memory: bool = False) -> None:
-        self.edge = edge
-        self.database = {"host": ",".join(postgresql_hosts), "port": "6432", "dbname": "application"}
-        self.database |= {"user": "application", "password": password}
-        self.database |= {"sslmode": "verify-full", "sslrootcert": edge.ca_file}
-        self.client = Client(edge, tenant=7)
-        login = {"user": "application", "password": password, "database": "application", "ca_file": edge.ca_file}
-        self.table = Postgresql(Settings(self.client.run, self.database["host"], 6432, **login), **FIND_LEADER)
-        self.accepted: dict[str, float] = {}  # task id: when it was acknowledged
+    def __init__(
+        self, write: Callable[..., object], read: Callable[[set[int]], Iterable[int]], pause: float, *tolerated, **more
+    ):
+        first = int(time.time() * 10)
+        super().__init__(write, pause, RequestFailed, *tolerated, first=first, pause_after_error=1, **more)
+        self.read, self.first = read, first
+
+    def missing(self, numbers: set[int]) -> set[int]:
+        """A store that does not respond lacks all numbers."""
+        try:
+            return numbers - set(self.read(numbers))
+        except self.tolerated as error:
+            print(f"{time.strftime('%T')} cannot read a store: {error!r:.200}")
+            return numbers
+
+
+class Ledger:
+    """Sends tasks through the edge, and repeats a failed request once. Inserts rows, and with `memory` stores and searches passages."""
+
+    def __init__(self, edge: Edge, hosts: list[str], secrets: Mapping[str, str], memory: bool = False, run: str = ""):
+        self.edge, self.hosts = edge, hosts
+        self.secrets = [secrets]  # during a rotation, the new ones come first
+        self.client = Client(edge, tenant=7, run=run or uuid.uuid4().hex[:8])
         self.failed: list[list[str]] = []  # the reasons of both attempts
         self.retried = 0
-        self.memory = memory
         self.not_found: set[int] = set()  # acknowledged passages that a successful search lacked
-        self._tasks = Paced(self._finish_task, PAUSE_SECONDS, clients=CLIENTS)
-        self._rows = Paced(
-            lambda n, session: session.write("rows", n), 1 / ROWS_PER_SECOND, psycopg.Error, connect=self.table.connect
-        )
-        self._passages = Paced(lambda n: require(self.client.store(n), "202"), MEMORY_PAUSE_SECONDS, RequestFailed)
-        self._searches = Paced(self._search_newest, MEMORY_PAUSE_SECONDS)
-        self._writers = [self._tasks, self._rows, *([self._passages, self._searches] if memory else [])]
-        self.finished, self.rows = self._tasks.acknowledged, self._rows.acknowledged
-        self.passages, self.searches = self._passages.acknowledged, self._searches.acknowledged
-        self.insert_row = self._rows.once
+        self.stores = {
+            "tasks": self._tasks(wait=False),
+            "responses": self._tasks(wait=True),
+            "rows": Store(self._insert, self._rows, 0.5, psycopg.Error, connect=self.database),
+        }
+        if memory:
+            self.stores["passages"] = Store(lambda n: require(self.client.store(n), "202"), self._passages, 5)
+            self.stores["searches"] = Store(self._search_newest, lambda numbers: numbers, 5)
+        self.insert_row = self.stores["rows"].once
 
     def __enter__(self) -> Ledger:
-        self.table.prepare()
-        for writer in self._writers:
-            writer.start()
+        with self.database() as connection:
+            connection.execute("CREATE TABLE IF NOT EXISTS ledger (run text, number bigint)")
+        self.start()
         return self
 
     def __exit__(self, *_error: object) -> None:
         self.stop()
 
-    def stop(self) -> None:
-        for writer in self._writers:
-            writer.stopping.set()
-        for writer in self._writers:
-            writer.stop()
+    @property
+    def running(self) -> bool:
+        return any(store.running for store in self.stores.values())
 
-    def wait_for_service(self) -> None:
-        """Until five more tasks have finished and five more rows are written, and the memory has served two more stores and searches."""
-        passages, searches = len(self.passages) + 2, len(self.searches) + 2
-        tasks, rows = len(self.finished) + 5, len(self.rows) + 5
-        eventually(lambda: len(self.finished) >= tasks, "finished tasks")
-        eventually(lambda: len(self.rows) >= rows, "written rows")
-        if self.memory:
-            eventually(lambda: len(self.passages) >= passages, "stored passages")
-            eventually(lambda: len(self.searches) >= searches, "successful searches")
+    def chosen(self, names: Iterable[str]) -> list[Store]:
+        return [self.stores[name] for name in list(names) or self.stores]
 
-    def _submit(self, number: int) -> int:
-        """200 if the task is finished, 202 if it is accepted, 0 if both attempts failed."""
+    def start(self, *names: str) -> None:
+        for store in self.chosen(names):
+            store.start()
+
+    def stop(self, *names: str) -> None:
+        for store in self.chosen(names):
+            store.stopping.set()
+        for store in self.chosen(names):
+            store.stop()
+
+    def wait_for_service(self, seconds: float = PATIENCE_SECONDS) -> None:
+        """Returns when each store has acknowledged a write that began after the call."""
+        now = time.monotonic()
+        for name, store in self.stores.items():
+            while not any(write.acknowledged and write.began > now for write in store.series.writes[-5:]):
+                waiting = time.monotonic() < now + seconds and not store.stopping.wait(0.5)
+                assert waiting, f"The store {name} accepts no write: {store.errors[-3:]}"
+
+    def log_in(self, secret: str, connect: Callable[[str], Any]) -> Any:
+        *newer, oldest = (secrets[secret] for secrets in self.secrets)
+        for password in newer:
+            with contextlib.suppress(Exception):
+                return connect(password)
+        return connect(oldest)
+
+    def database(self) -> psycopg.Connection:
+        options = {"host": ",".join(self.hosts), "port": 6432, "dbname": "application", "user": "application"}
+        options |= {
+            "sslmode": "verify-full",
+            "sslrootcert": self.edge.ca_file,
+            "prepare_threshold": None,
+            **FIND_LEADER,
+        }
+        return self.log_in(
+            "patroni_application_password", lambda each: psycopg.connect(password=each, autocommit=True, **options)
+        )
+
+    def twice(self, request: Callable[[], Any]) -> Any:
+        """Returns the request's result, and records a request that also fails when it is repeated."""
         reasons = []
         for _attempt in range(2):
             try:
-                finished = self.client.submit(number, f"ledger-{number % 20}", ("respond-async", "wait=5")[number % 2])
+                result = request()
             except RequestFailed as error:
                 reasons.append(f"{time.strftime('%T')} {error}")
                 time.sleep(RETRY_AFTER_SECONDS)
-                continue
-            self.accepted[self.client.task_id(number)] = time.monotonic()
-            self.retried += len(reasons)
-            return 200 if finished else 202
+            else:
+                self.retried += len(reasons)
+                return result
         self.failed.append(reasons)
-        return 0
+        raise NotAcknowledged(reasons)
 
-    def _finish_task(self, number: int) -> None:
-        status, deadline = self._submit(number), time.monotonic() + RESULT_SECONDS
-        while status == 202 and time.monotonic() < deadline and not self._tasks.stopping.wait(0.5):
-            status = 200 if self.client.is_done(self.client.task_id(number)) else 202
-        require(status == 200, "no result")
+    def _tasks(self, wait: bool) -> Store:
+        """With `wait`, only a response with the model's output counts as acknowledged."""
 
-    def _search(self, agent: int) -> bool:
-        """Whether the search succeeded. It must return every passage that was acknowledged before it."""
-        expected = {number for number in list(self.passages) if number // PASSAGES_PER_AGENT == agent}
-        try:
-            self.not_found |= expected - self.client.search(agent)
-        except RequestFailed:
-            return False
-        return True
+        def submit(number: int) -> None:
+            agent, prefer = f"ledger-{number % 20}", "wait=10" if wait else "respond-async"
+            require(self.twice(lambda: self.client.submit(2 * number + wait, agent, prefer)) or not wait, "202")
 
-    def _search_newest(self, _number: int) -> None:
-        require(self._search(max(list(self.passages), default=0) // PASSAGES_PER_AGENT), "the search failed")
+        def finished(numbers: set[int]) -> Iterable[int]:
+            """Each task has a history row. Results expire, so only those of this ledger's own tasks must exist."""
+            history = self._select("SELECT task_id::text FROM agent_data WHERE starts_with(task_id::text, %s)")
+            ids = {number: self.client.task_id(2 * number + wait) for number in numbers}
+            return [n for n in numbers if ids[n] in history and (n < store.first or self.client.is_done(ids[n]))]
 
-    def _select(self, query: str) -> set[object]:
-        with self.table.open(2) as connection:
+        store = Store(submit, finished, 3, psycopg.Error)
+        return store
+
+    def _select(self, query: str) -> set[Any]:
+        with self.database() as connection:
             return {row[0] for row in connection.execute(query, (self.client.run,))}
 
-    def losses(self) -> dict[str, list[object]]:
-        """What was acknowledged and is missing, after time to work off the queues."""
-        results, history = set(self.accepted), set(self.accepted)
-        deadline = time.monotonic() + PATIENCE_SECONDS
-        while (results or history) and time.monotonic() < deadline:
-            results = {task_id for task_id in results if not self.client.is_done(task_id)}
-            history -= self._select("SELECT task_id::text FROM agent_data WHERE starts_with(task_id::text, %s)")
-            time.sleep(1)
-        rows = self._rows.lost(lambda: self.table.found()["append"])
-        for agent in {number // PASSAGES_PER_AGENT for number in list(self.passages)}:
-            eventually(functools.partial(self._search, agent), "a successful search")
-        found = {"results": results, "history rows": history, "rows": rows, "passages": self.not_found}
-        return {kind: sorted(missing) for kind, missing in found.items() if missing}
+    def _insert(self, number: int, connection: psycopg.Connection) -> None:
+        connection.execute("INSERT INTO ledger VALUES (%s, %s)", (self.client.run, number))
 
-    def figures(self) -> dict[str, float]:
-        figures: dict[str, float] = {
-            "tasks acknowledged": len(self.accepted),
-            "after a retry": self.retried,
-            "failed twice": len(self.failed),
-            "rows acknowledged": len(self.rows),
-            "longest gap in acknowledged tasks, s": longest_gap(self.accepted.values()),
-            "longest gap in model responses, s": longest_gap(self.finished.values()),
-            "longest gap in rows, s": longest_gap(self.rows.values()),
+    def _rows(self, _numbers: set[int]) -> set[int]:
+        return self._select("SELECT number FROM ledger WHERE run = %s")
+
+    def _passages(self, numbers: set[int]) -> set[int]:
+        return {found for agent in {n // PASSAGES_PER_AGENT for n in numbers} for found in self.client.search(agent)}
+
+    def _search_newest(self, _number: int) -> None:
+        """A search must return every passage that was acknowledged before it."""
+        stored = list(self.stores["passages"].acknowledged)
+        agent = max(stored, default=0) // PASSAGES_PER_AGENT
+        self.not_found |= {number for number in stored if number // PASSAGES_PER_AGENT == agent} - self.client.search(
+            agent
+        )
+
+    def losses(self) -> dict[str, list[int]]:
+        """Returns what was acknowledged and is missing, after time to work off the queues."""
+        missing = {name: set(store.acknowledged) for name, store in self.stores.items()}
+        deadline = time.monotonic() + PATIENCE_SECONDS
+        while missing and time.monotonic() < deadline:
+            missing = {name: rest for name, numbers in missing.items() if (rest := self.stores[name].missing(numbers))}
+            time.sleep(1 if missing else 0)
+        return {name: sorted(numbers) for name, numbers in (missing | {"searches": self.not_found}).items() if numbers}
+
+    def figures(self) -> dict[str, Any]:
+        moments = {name: [w.ended for w in each.series.writes if w.acknowledged] for name, each in self.stores.items()}
+        return {
+            "acknowledged": sum(map(len, moments.values())),
+            "retried": self.retried,
+            "failed": len(self.failed),
+            "gaps": {name: longest_gap(each) for name, each in moments.items()},
         }
-        if self.memory:
-            figures["passages acknowledged"] = len(self.passages)
-            figures["longest gap in stored passages, s"] = longest_gap(self.passages.values())
-            figures["longest gap in searches, s"] = longest_gap(self.searches.values())
-        return figures

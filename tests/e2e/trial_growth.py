@@ -35,7 +35,7 @@ def edit(name: str, change) -> None:
 def clients(*addresses: str) -> Ledger:
     secrets = yaml.safe_load(LAB.secrets_file.read_text())
     edge = Edge(addresses[0], str(LAB.state / "pki/ca.crt"), secrets["gateway_api_key"], 60)
-    return Ledger(edge, list(addresses), secrets["patroni_application_password"], memory=False)
+    return Ledger(edge, list(addresses), secrets)
 
 
 def stored_texts(edge: Edge, text: str) -> list[list[str]]:

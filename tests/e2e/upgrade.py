@@ -66,7 +66,7 @@ def clients(lab: settings.Settings) -> Ledger:
     passwords, ca_file = yaml.safe_load(lab.secrets_file.read_text()), str(lab.state / "pki" / "ca.crt")
     members = [lab.address(host.index) for host in inventory.load(*lab.host_files) if "postgresql" in host.groups]
     edge = Edge(lab.address(VIP_INDEX), ca_file, key=KEY, timeout_seconds=60)
-    return Ledger(edge, members, passwords["patroni_application_password"])
+    return Ledger(edge, members, passwords)
 
 
 def result(edge: Edge, task_id: str) -> dict:

@@ -1,4 +1,4 @@
-"""Usage: python -m tests.tools test|ci|test-due|test-all|molecule|STAGE
+"""Usage: python -m tests.tools test|ci|gate|test-due|test-all|molecule|STAGE
 
 Runs the make target of the same name. tests/README.md describes the targets and their variables.
 """
@@ -10,9 +10,9 @@ import os
 import signal
 import sys
 import time
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
-from tests.tools import dependencies, molecule, results, stages, suites
+from tests.tools import dependencies, gate, molecule, results, stages, suites
 from tests.tools.run import CHECKOUT, Run, run_lanes, run_stage, summary
 
 #: With one of these variables, a suite may run only in part, so its result is not recorded.
@@ -31,8 +31,23 @@ def remove_lab(run: Run) -> None:
         run.results += cleanup.results
 
 
+def only_stages() -> list[str]:
+    return [name for name in os.environ.get("ONLY", "").split(",") if name]
+
+
+def run_gate(only: Sequence[str], run: Run) -> None:
+    """Keeps the lab, so that stages can be resumed or repeated, unless the whole gate has passed."""
+    suite = suites.SUITES["gate"]
+    dependencies.install(suite.packages)
+    os.environ["CI"] = "true"
+    sources = results.digest(suite.sources)
+    if (seconds := gate.run_gate(only, sources, run)) and not any(map(os.environ.get, NARROWING)):
+        results.record("gate", sources, seconds)
+        remove_lab(run)
+
+
 def run_ci(run: Run) -> None:
-    only = [name for name in os.environ.get("ONLY", "").split(",") if name]
+    only = only_stages()
     lanes = stages.ci_lanes(only)
     dependencies.install(dependencies.SERVERS)
     os.environ["CI"] = "true"
@@ -78,6 +93,8 @@ def run_target(target: str, run: Run) -> None:
     named = suites.chosen(os.environ.get("SUITE", "")) if target in ("test", "test-due") else {}
     if target == "test" and not named:
         run_lanes(stages.quick_lanes(), run)
+    elif target == "gate":
+        run_gate(only_stages(), run)
     elif target == "test":
         run_suites(named, run)
     elif target == "test-due":
@@ -101,7 +118,7 @@ def run_target(target: str, run: Run) -> None:
 
 
 def main(arguments: list[str]) -> int:
-    combined = ("test", "ci", "test-due", "test-all")
+    combined = ("test", "ci", "gate", "test-due", "test-all")
     if len(arguments) != 1 or arguments[0] not in (*combined, "molecule", *stages.STAGES):
         print(f"{__doc__}\nStages: {', '.join(stages.STAGES)}", file=sys.stderr)
         return 2

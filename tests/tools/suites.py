@@ -119,6 +119,13 @@ SUITES = {
         [],
         lambda: [stages.SANITY, stages.NEWEST],
     ),
+    "gate": Suite(
+        "Three hosts with an application and a bucket: one platform's life, from the last release to a rebuild",
+        PLATFORM,
+        [],
+        list,
+        (*dependencies.LAB, "chromium", "postgresql", "python3-psycopg2", "restic", "seaweedfs"),
+    ),
     "components": Suite(
         "Three hosts: all end-to-end tests, the modules against the lab's servers, and a second controller",
         (*PLATFORM, *stages.TALK_TO_THE_LAB),

@@ -1,4 +1,4 @@
-"""GET /<function of clients.py>/<text> runs that client. Every other request returns the environment's settings."""
+"""GET /<function of clients.py>/<text> runs that client, or that function of ledger.py. Every other request returns the environment's settings."""
 
 import json
 import os
@@ -7,6 +7,7 @@ import sys
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import clients
+import ledger
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -16,7 +17,7 @@ class Handler(BaseHTTPRequestHandler):
         status, body = 200, {key: os.environ.get(key) for key in ("RELEASE", "PRICE_FORMAT")}
         if text:
             try:
-                body = getattr(clients, name)(text)
+                body = getattr(ledger if hasattr(ledger, name) else clients, name)(text)
             except Exception as error:
                 status, body = 500, {"error": repr(error)}
         content = json.dumps(body).encode()

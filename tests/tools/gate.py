@@ -1,0 +1,147 @@
+"""`make gate`: runs the stages in tests/e2e/gate on one lab, resumes after a failure, and writes the report."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import statistics
+import subprocess
+import threading
+import time
+from collections.abc import Sequence
+from typing import Any
+
+from lab.installed import HOSTS
+from lab.settings import load
+from tests.tools import stages
+from tests.tools.run import CHECKOUT, Run, Step, duration, pytest, run_stage
+
+#: The last release, which the gate installs first.
+RELEASE = "09909537"
+STAGES = (
+    *("install", "upgrade", "clone", "old-backups", "clients", "application", "team", "faults", "revocation"),
+    *("rotation", "reboot", "replace", "recover", "rebuild"),
+)
+#: The stages that every other stage needs.
+FIRST = STAGES[:2]
+#: The suites that the gate has replaced.
+ALIASES = {
+    "upgrade-applications": ["upgrade", "old-backups"],
+    "components": ["clone", "clients"],
+    "manual": ["clients"],
+    "application-models": ["clients"],
+    "applications": ["application", "faults"],
+    "application-data": ["application", "faults"],
+    "restarts": ["faults", "rotation", "reboot"],
+    "team": ["team", "revocation"],
+    "partial-failures": ["faults"],
+    "passwords": ["rotation"],
+    "disasters": ["revocation", "replace", "recover"],
+    "drills": ["rebuild"],
+}
+#: The progress lives and ends with the lab. The report and the evidence outlast it.
+PROGRESS, OUTPUT = CHECKOUT / ".lab/small/gate", CHECKOUT / ".cache/gate"
+RESULTS = PROGRESS / "stages.json"
+Results = dict[str, dict[str, Any]]
+
+
+def load_results() -> Results:
+    return dict(json.loads(RESULTS.read_text(encoding="utf-8"))) if RESULTS.exists() else {}
+
+
+def plan(only: Sequence[str], results: Results) -> list[str]:
+    """Returns the stages to run: those of `only`, or else all that have not passed on this lab."""
+    if unknown := sorted(set(only) - set(STAGES)):
+        raise SystemExit(f"ONLY={unknown[0]} is not a stage of the gate. Use {', '.join(STAGES)}.")
+    pending = [name for name in STAGES if not results.get(name, {}).get("passed")]
+    if not (only or pending) or set(only) & set(FIRST) - set(pending):  # only a new lab has the last release
+        pending = list(STAGES)
+    return [name for name in STAGES if name in only or (name in pending and (name in FIRST or not only))]
+
+
+def report(results: Results, sources: str) -> str:
+    lines = ["| stage | result | time | median load | writes | retried | failed | longest gaps |", "|---" * 8 + "|"]
+    for name in STAGES:
+        if not (result := results.get(name)):
+            lines.append(f"| {name} | not run |" + " |" * 6)
+            continue
+        outcome = "passed" if result["passed"] else "FAILED"
+        outcome += ", resumed" * result["resumed"] + ", on other sources" * (result["sources"] != sources)
+        gaps = sorted(result.get("gaps", {}).items(), key=lambda each: -each[1])[:3]
+        cells = [name, outcome, duration(result["seconds"]), f"{statistics.median(result['load']):.1f}"]
+        cells += [str(result.get(key, "")) for key in ("acknowledged", "retried", "failed")]
+        lines.append(f"| {' | '.join(cells)} | {', '.join(f'{store} {gap:.0f} s' for store, gap in gaps)} |")
+    load_average = statistics.median(sample for result in results.values() for sample in result["load"])
+    seconds = sum(result["seconds"] for result in results.values())
+    return "\n".join([*lines, "", f"Total: {duration(seconds)}, at a median load average of {load_average:.1f}.", ""])
+
+
+def keep_evidence(name: str, began: float) -> None:
+    """Copies the stage's playbook logs and the hosts' journals, which a later stage may destroy."""
+    directory = OUTPUT / f"{name}-{time.strftime('%Y%m%d-%H%M%S')}"
+    directory.mkdir(parents=True, mode=0o700)
+    for log in (*CHECKOUT.glob(".lab/log/*.log"), *CHECKOUT.glob(f".cache/test-logs/gate-{name}.*")):
+        if log.stat().st_mtime >= began:
+            shutil.copy(log, directory)
+    for host in HOSTS["small"]:
+        journal = ["docker", "exec", load(CHECKOUT).container(host), "journalctl", f"--since=@{began:.0f}"]
+        with (directory / f"{host}.journal").open("wb") as file:
+            subprocess.run(journal, stdout=file, stderr=subprocess.STDOUT, check=False)
+    print(f"The stage {name} failed. Its evidence is in {directory.relative_to(CHECKOUT)}. `make gate` resumes there.")
+
+
+def run_one(name: str, resumed: bool, run: Run) -> dict[str, Any]:
+    """Runs a stage, and returns its result with the ledger's figures."""
+    files = [f"tests/e2e/gate/{each}.py" for each in (name.replace("-", "_"), "end")]
+    step = pytest(name, "-sx", *files, stages.SMALL_INVENTORY, environment={"SIZE": "small"}, show=True)
+    figures, began, samples, done = PROGRESS / "figures.json", time.time(), [os.getloadavg()[0]], threading.Event()
+
+    def sample() -> None:
+        while not done.wait(5):
+            samples.append(os.getloadavg()[0])
+
+    figures.unlink(missing_ok=True)
+    if not resumed:
+        (PROGRESS / "passed.txt").unlink(missing_ok=True)
+    threading.Thread(target=sample, daemon=True).start()
+    try:
+        passed = run_stage("gate", [step], run)
+    finally:
+        done.set()
+    result = {"passed": passed, "resumed": resumed, "seconds": time.time() - began, "load": samples}
+    if not passed:
+        keep_evidence(name, began)
+    return result | (json.loads(figures.read_text(encoding="utf-8")) if figures.exists() else {})
+
+
+def run_gate(only: Sequence[str], sources: str, run: Run) -> float:
+    """Runs the stages until one fails. Returns the gate's duration if all stages have passed on `sources`, or else 0."""
+    results = load_results()
+    names = plan(only, results)
+    if "install" in names and results.get("install", {"passed": True})["passed"]:
+        results, setup = {}, [stages.REMOVE_LAB]
+    else:  # a failure may have left hosts off, and its fix must reach the installed collection
+        commit = RELEASE if "install" in names or not (PROGRESS / "upgraded").exists() else ""
+        variables = {"SIZE": "small", "LAB_COMMIT": commit}
+        has_inventory = (PROGRESS.parent / "inventory").exists()
+        setup = [Step("start the hosts", [*stages.LAB, "hosts"], variables)] * has_inventory
+    if not run_stage("gate", setup, run):
+        return 0
+    PROGRESS.mkdir(parents=True, exist_ok=True)
+    OUTPUT.mkdir(parents=True, exist_ok=True)
+    for name in names:
+        unfinished = PROGRESS / "unfinished"
+        resumed = unfinished.exists() and unfinished.read_text(encoding="utf-8") == name
+        unfinished.write_text(name, encoding="utf-8")
+        results[name] = {"passed": False, "resumed": resumed, "seconds": 0, "load": [0], "sources": sources}
+        RESULTS.write_text(json.dumps(results), encoding="utf-8")  # in case of an interrupt
+        results[name] |= run_one(name, resumed, run)
+        RESULTS.write_text(json.dumps(results), encoding="utf-8")
+        (OUTPUT / "report.md").write_text(report(results, sources), encoding="utf-8")
+        if not results[name]["passed"]:
+            break
+        unfinished.unlink()
+    print(f"\n{report(results, sources)}The report is in {(OUTPUT / 'report.md').relative_to(CHECKOUT)}.")
+    current = [each for each in results.values() if each["passed"] and each["sources"] == sources]
+    return float(sum(each["seconds"] for each in current)) if len(current) == len(STAGES) else 0
