@@ -35,6 +35,8 @@ AT_ONCE = 3
 LISTS = ("groups", "omit")
 # A cache on the way may have to get a model's file first.
 ONLY_SOURCE_SECONDS = 300
+NOT_BUILT = "The lab does not build this version, because parts of its source have no open-source licence."
+OTHER_VERSION = "remove the version from LAB_CONSUL_VERSIONS. If the lab already runs it, run `make lab-down` first."
 BUILD = """\
 set -eu -o pipefail
 export DEBIAN_FRONTEND=noninteractive
@@ -75,6 +77,7 @@ class Artifact:
     file: str
     url: str = ""  # of the release; without one it is built
     sha256: str = ""
+    download_only: bool = False  # its source is not all under an open-source licence, so the lab never builds it
     module: str = ""  # the Go module that it is built from, and the command in it; or with `jars` what lists them
     jars: bool = False
     toolchain: str = "local"  # the version of Go, if not Debian's
@@ -232,6 +235,11 @@ def ensure(console: Console, settings: Settings, node_image: str, artifacts: Ite
 
 
 def _ensure(console: Console, settings: Settings, node_image: str, artifact: Artifact) -> Ready:
+    if artifact.download_only and settings.artifact_source == "build":
+        raise LabError(
+            f"LAB_ARTIFACTS=build cannot provide {artifact.name} {artifact.version}. {NOT_BUILT}",
+            f"Unset LAB_ARTIFACTS to download the publisher's release, or {OTHER_VERSION}",
+        )
     found = cached(settings, artifact)
     if found:
         console.note(f"{artifact.name} {artifact.version} from the cache ({found.source})")
@@ -245,6 +253,11 @@ def _ensure(console: Console, settings: Settings, node_image: str, artifact: Art
     if artifact.url and (settings.artifact_source != "build" or not artifact.module):
         if _download(console, settings, artifact):
             return _record(settings, artifact, "release")
+        if artifact.download_only:
+            raise LabError(
+                f"Downloading {artifact.url} failed. {NOT_BUILT}",
+                f"Set HTTPS_PROXY if your network needs a proxy, or {OTHER_VERSION}",
+            )
         if not artifact.module:
             raise LabError(
                 f"Downloading {artifact.url} failed.",

@@ -1,4 +1,5 @@
 import dataclasses
+import hashlib
 import json
 import re
 import zipfile
@@ -35,6 +36,9 @@ def test_every_artifact_is_pinned_and_can_be_built():
             assert artifact.file.startswith(f"{artifact.wheel.replace('-', '_')}-{artifact.version}-")
             continue
         assert not artifact.url or artifact.url.endswith(artifact.file)
+        if artifact.download_only:
+            assert artifact.url and not artifact.module
+            continue
         if artifact.conda:
             package = {"llama_server": "llama.cpp"}.get(artifact.name, artifact.name)
             version = artifact.version.removeprefix("b")  # llama.cpp's tags
@@ -80,7 +84,7 @@ def test_one_default_version_of_each():
 
 def test_other_versions_are_got_on_demand():
     assert [a.version for a in builds.choose(ARTIFACTS, [])] == ["1.14.11"]
-    assert [a.version for a in builds.choose(ARTIFACTS, ["1.16.1"])] == ["1.14.11", "1.16.1"]
+    assert [a.version for a in builds.choose(ARTIFACTS, ["1.20.6"])] == ["1.14.11", "1.20.6"]
     assert [a.name for a in builds.choose(ARTIFACTS, [], ["redis", "gateways"])] == ["consul", "envoy"]
     assert [a.name for a in builds.choose(ARTIFACTS, [], ["fabio"])] == ["consul", "fabio"]
     with pytest.raises(LabError, match=r"0\.0\.1"):
@@ -124,6 +128,29 @@ def test_a_release_is_taken_from_the_cache_only_as_pinned(lab, tmp_path):
     assert builds.cached(lab, pinned).source == "release"
     assert builds.cached(lab, ARTIFACTS[0]) is None
     assert builds.cached(dataclasses.replace(lab, artifact_source="build"), pinned) is None
+
+
+@pytest.mark.parametrize(
+    ("source", "published", "error"),
+    [
+        ("auto", b"tampered with", "does not match the pinned checksum"),
+        ("auto", None, "failed. The lab does not build"),
+        ("build", b"zip", "LAB_ARTIFACTS=build cannot provide consul"),
+    ],
+)
+def test_a_newer_consul_is_the_publishers_file_or_an_error(lab, tmp_path, source, published, error):
+    release = tmp_path / "release"
+    if published:
+        release.write_bytes(published)
+    newer = [each for each in ARTIFACTS if each.name == "consul" and not each.default]
+    assert all(each.download_only for each in newer)
+    artifact = dataclasses.replace(newer[0], url=release.as_uri(), sha256=hashlib.sha256(b"zip").hexdigest())
+    console = Console(lab.directory, "test", 1)
+    with pytest.raises(LabError, match=error):
+        builds.ensure(console, dataclasses.replace(lab, artifact_source=source), "", [artifact])
+    assert not list((lab.cache / "artifacts").iterdir())
+    release.write_bytes(b"zip")
+    assert builds.ensure(console, lab, "", [artifact]) == [builds.Ready(artifact, artifact.sha256, "release")]
 
 
 def test_what_has_no_release_is_built_whatever_source_is_asked_for(lab, monkeypatch):
