@@ -13,6 +13,8 @@ from tests.tools import runtime
 
 #: These benchmarks import the runtime package and its dependencies.
 IN_RUNTIME_VENV = ("agent_growth", "memory_search")
+#: Former benchmarks, whose figures the gate reports.
+IN_GATE = ("failover", "alerting")
 
 
 def summaries() -> dict[str, str]:
@@ -24,6 +26,8 @@ def summaries() -> dict[str, str]:
 
 
 def main() -> None:
+    if sys.argv[1:] and sys.argv[1] in IN_GATE:
+        sys.exit(f"The benchmark {sys.argv[1]} was removed. Run `make gate STAGE=faults`, which reports these figures.")
     known = summaries()
     parser = argparse.ArgumentParser(
         prog="python -m benchmarks",

@@ -26,17 +26,17 @@ def key_digest(url: str, ca_file: str) -> str:
     ).decode()
 
 
-def visit(url: str, ca_file: str, action: str = "--dump-dom", milliseconds: int = 5000) -> str:
+def visit(url: str, ca_file: str, milliseconds: int = 5000) -> str:
     """The page's HTML when its scripts have run for this long. That clock stops while a request is pending."""
     with tempfile.TemporaryDirectory() as profile:
         options = [
             *("--headless", "--no-sandbox", "--disable-gpu", "--no-proxy-server", "--disable-background-networking"),
-            *("--no-first-run", "--disable-component-update", "--hide-scrollbars", "--window-size=1400,1050"),
+            *("--no-first-run", "--disable-component-update"),
             f"--user-data-dir={profile}",
             f"--ignore-certificate-errors-spki-list={key_digest(url, ca_file)}",
             f"--virtual-time-budget={milliseconds}",
         ]
         done = subprocess.run(
-            [str(CHROMIUM), *options, action, url], capture_output=True, text=True, timeout=180, check=True
+            [str(CHROMIUM), *options, "--dump-dom", url], capture_output=True, text=True, timeout=180, check=True
         )
     return done.stdout

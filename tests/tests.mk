@@ -43,8 +43,7 @@ molecule: $(VENV_STAMP) ## Test each role with Molecule on Debian 12 and 13 (SCE
 	@$(STAGE) molecule
 e2e: $(VENV_STAMP) ## Recreate the lab, check idempotence, and run the end-to-end tests
 	@$(STAGE) e2e
-bench: $(VENV_STAMP) ## Run the failover benchmark on the existing full lab, then the partitioning benchmark (takes hours)
-	@$(BIN)/python -m benchmarks.failover --continue
+bench: $(VENV_STAMP) ## Run the partitioning benchmark
 	@$(BIN)/python -m benchmarks.partition
 docs: $(VENV_STAMP) ## Regenerate the role READMEs and the reference pages
 	@$(BIN)/python -m tests.tools.docs

@@ -44,6 +44,3 @@ class Hosts:
 
     def says(self, host: str, command: str) -> bool:
         return subprocess.run(self.ssh(host, command), capture_output=True, check=False).returncode == 0
-
-    def container(self, verb: str, host: str) -> None:
-        subprocess.run(["docker", verb, self.settings.container(host)], check=True, capture_output=True)

@@ -38,8 +38,15 @@ def test_the_command_lists_every_benchmark() -> None:
 
 
 def test_the_command_passes_on_arguments_and_the_exit_code() -> None:
-    done = command("failover", "--continue", "missing")
+    done = command("model_control", "--no-store", "missing")
     assert done.returncode == 2 and "no such row: missing" in done.stderr
+
+
+@pytest.mark.parametrize("name", ["failover", "alerting"])
+def test_a_removed_benchmark_fails_and_names_the_gate(name: str) -> None:
+    done = command(name, "--continue")
+    (line,) = done.stderr.splitlines()
+    assert done.returncode == 1 and "make gate STAGE=faults" in line
 
 
 def test_no_file_shadows_a_module_for_a_script_that_is_run_by_path() -> None:
