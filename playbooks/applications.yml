@@ -2,7 +2,7 @@
 # Deploys the services in the variable `applications`, with their stores, networks and proxies. Does nothing without that variable.
 # The edge's routes come from gateway.yml, and must not be more open than the inventory's. See docs/run/deploy.md.
 - name: Check the playbook's arguments
-  hosts: "{{ 'all' if application is defined else [] }}"
+  hosts: "{{ lookup('sutazai.platform.within_limits', 'all' if application is defined else []) }}"
   gather_facts: false
   any_errors_fatal: true
   tags: [always]

@@ -6,7 +6,7 @@
 #   -e backup_fetch_directory=DIR    also copy the backups, except PostgreSQL's and the applications', to the controller. They contain data and secrets
 #   -e backup_type=full              for PostgreSQL: full, diff or incr (the default)
 - name: Validate the backup options
-  hosts: localhost
+  hosts: "{{ lookup('sutazai.platform.within_limits', 'localhost') }}"
   connection: local
   gather_facts: false
   vars:

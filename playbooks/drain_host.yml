@@ -3,7 +3,7 @@
 # hosts, and then the services stop. They start again at the next boot or with site.yml. To install a new machine in its place, use replace_host.yml.
 #   -e drain_host=redis-3  required: the host's inventory name
 - name: Validate the drain options
-  hosts: localhost
+  hosts: "{{ lookup('sutazai.platform.within_limits', 'localhost') }}"
   connection: local
   gather_facts: false
   become: false

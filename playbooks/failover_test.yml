@@ -7,7 +7,7 @@
 #   -e '{"failover_tests": [{"component": "platform", "seed": 1, "count": 30, "hold_seconds": 150}]}'
 # The first play checks that faults are allowed before it connects to any host.
 - name: Check that failover tests are allowed
-  hosts: clients:consul_servers:rabbitmq:redis:postgresql
+  hosts: "{{ lookup('sutazai.platform.within_limits', 'clients:consul_servers:rabbitmq:redis:postgresql') }}"
   any_errors_fatal: true
   gather_facts: false
   tasks:

@@ -1,7 +1,7 @@
 ---
 # Moves agent memory from Chroma to PostgreSQL while agents read and write (docs/run/workers.md#agent-memory). If the run is interrupted, run it again.
 - name: Check the settings for the move
-  hosts: "{{ groups['agents'] | default([]) }}"
+  hosts: "{{ lookup('sutazai.platform.within_limits', groups['agents'] | default([])) }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:

@@ -4,7 +4,7 @@
 #   -e recover_lost_hosts=node-1,node-2   required: the lost hosts, whose names new machines take
 #   -e recover_confirm=recover-1a2b3c4d   the code that the plan ends with
 - name: Validate the recovery options
-  hosts: all
+  hosts: "{{ lookup('sutazai.platform.within_limits', 'all') }}"
   gather_facts: false
   any_errors_fatal: true
   tags: [always]

@@ -3,7 +3,7 @@
 # they have changed. The playbook is idempotent: if it is interrupted, run it again. For a machine with a different name, use scale.yml.
 #   -e replace_host=redis-3  required: the host's inventory name
 - name: Validate the replacement options
-  hosts: all # --limit would skip a play on localhost
+  hosts: "{{ lookup('sutazai.platform.within_limits', 'all') }}" # --limit would skip a play on localhost
   gather_facts: false
   any_errors_fatal: true
   become: false

@@ -4,7 +4,7 @@
 #   -e rotate_secrets_component=redis    required: consul_tokens, gossip_key, certificates, ca (includes certificates), rabbitmq, redis, postgresql or all
 #   -e rotate_secrets_before=1795547363  replace tokens, certificates and CAs created before this Unix timestamp. The default is the start of the run
 - name: Validate the rotation options
-  hosts: all
+  hosts: "{{ lookup('sutazai.platform.within_limits', 'all') }}"
   gather_facts: false
   any_errors_fatal: true
   become: false

@@ -3,11 +3,11 @@
 # It runs once, before the key check, and only if the run's own playbook sets __skip_down_hosts. See docs/operate/changes.md#while-a-host-is-down.
 # With __skip_without_quorum, the hosts that --limit leaves out may be down even if they are the majority.
 - name: Find the hosts that are down
-  # hostvars is undefined before a run's first play.
+  # hostvars is undefined before a run's first play. This is the first play of most playbooks, so it also checks the inventory's size.
   hosts: >-
-    {{ 'all' if __skip_down_hosts | default(false) and groups['consul_servers'] | default([]) | length > 0
+    {{ lookup('sutazai.platform.within_limits', 'all' if __skip_down_hosts | default(false) and groups['consul_servers'] | default([]) | length > 0
        and not (hostvars | default({})).values() | selectattr('__down_probes', 'defined') | list
-       and not (hostvars | default({})).values() | selectattr('__pki_keys', 'defined') | list else [] }}
+       and not (hostvars | default({})).values() | selectattr('__pki_keys', 'defined') | list else []) }}
   become: false
   gather_facts: false
   any_errors_fatal: false # otherwise an unreachable host ends the play, even if it is ignored

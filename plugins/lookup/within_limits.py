@@ -30,6 +30,9 @@ from ansible.plugins.lookup import LookupBase
 from ansible_collections.sutazai.platform.plugins.module_utils.common import limits
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight import sources
 
+#: Many plays of a run use this lookup, and Ansible evaluates their hosts in one process.
+_checked: set[str] = set()
+
 
 class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Mapping[str, Any] | None = None, **options: Any) -> list[str]:
@@ -46,8 +49,11 @@ class LookupModule(LookupBase):
             if len(known.get("groups", {}).get("all", [])) > limits.HOSTS:
                 raise limits.TooLarge(f"{', '.join(given) or 'The inventory'} has more than {limits.HOSTS:,} hosts.")
             for file in map(os.path.abspath, files + extra):
+                if file in _checked:
+                    continue
                 with suppress(AnsibleError, OSError):  # Ansible reports a file that it needs and cannot decrypt or read
                     limits.check_yaml(limits.read(file) and bytes(self._loader._get_file_contents(file)[0]), file)
+                _checked.add(file)
         except limits.TooLarge as error:
             raise AnsibleLookupError(f"{error} {limits.REMEDY}") from None
         return terms

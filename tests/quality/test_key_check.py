@@ -72,6 +72,15 @@ def test_every_playbook_checks_the_keys_before_its_first_change() -> None:
     )
 
 
+def test_every_playbook_that_changes_hosts_checks_the_inventory_limits_in_its_first_play() -> None:
+    first = {name: next(plays(PLAYBOOKS / f"{name}.yml"))[1] for name in NAMES if name not in READ_ONLY}
+    assert_none(
+        f"{name}: pass the hosts of '{play['name']}' through the lookup within_limits."
+        for name, play in first.items()
+        if "sutazai.platform.within_limits" not in str(play.get("hosts"))
+    )
+
+
 def test_no_read_only_playbook_has_a_key_check() -> None:
     assert_none(name for name in READ_ONLY if CHECK in dict(plays(PLAYBOOKS / f"{name}.yml")))
 

@@ -1,7 +1,7 @@
 ---
 # Checks the options of restore_from_bucket.yml and rebuild.yml.
 - name: Validate the options of the restore from the bucket
-  hosts: all
+  hosts: "{{ lookup('sutazai.platform.within_limits', 'all') }}"
   gather_facts: false
   run_once: true
   any_errors_fatal: true

@@ -1,7 +1,7 @@
 ---
 # Validates the options of restore.yml. The play connects to no host, but has hosts so that it runs with --limit.
 - name: Validate the restore options
-  hosts: localhost:all
+  hosts: "{{ lookup('sutazai.platform.within_limits', 'localhost:all') }}"
   gather_facts: false
   run_once: true
   any_errors_fatal: true
