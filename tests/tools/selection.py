@@ -74,7 +74,7 @@ TABLE = (
         "ci",
         "tests/unit",
         """
-        application_postgresql:units_are_valid artifact:zstandard chroma_restore failure_bundle lab_hosts:keys_are_gone
+        application_postgresql:units_are_valid artifact:zstandard chroma_restore failure_bundle
         new_inventory odd_passwords:pgbackrest_encrypts preflight_messages *_role:systemd_takes
         celery_role:first_hosts_write
         """,

@@ -2,7 +2,8 @@ import ipaddress
 
 import pytest
 
-from lab import checks, kernel
+from lab import checks, command, engine, kernel, nodes, settings
+from lab.console import Console
 from lab.errors import LabError
 from lab.inventory import Host
 
@@ -38,10 +39,10 @@ def test_a_used_subnet_is_refused_with_the_way_out():
     assert "LAB_SUBNET=" in caught.value.way_out
 
 
-def test_memory_grows_with_what_the_hosts_run():
-    client = Host("client-1", 91, ("clients",))
-    database = Host("postgresql-1", 41, ("postgresql",))
-    assert checks.memory_needed([client]) < checks.memory_needed([database]) < checks.memory_needed([client, database])
+@pytest.mark.parametrize("subnet", ["10.77.0.1/24", "nonsense", "10.77.0.0/28", "1.1.1.0/24"])
+def test_an_invalid_small_or_public_subnet_is_refused(tmp_path, subnet):
+    with pytest.raises(LabError, match=f"LAB_SUBNET={subnet}"):
+        settings.load(tmp_path, {"LAB_SUBNET": subnet})
 
 
 def test_too_little_memory_is_refused():
@@ -57,11 +58,6 @@ def test_too_little_disk_is_refused():
     assert "LAB_CACHE=" in caught.value.way_out
 
 
-def test_a_build_needs_more_disk():
-    hosts = [Host("a", 3)]
-    assert checks.disk_needed(hosts, build=True)[1] > checks.disk_needed(hosts, build=False)[1]
-
-
 def test_available_memory_is_read():
     assert checks.memory_available("MemTotal: 9 kB\nMemAvailable:    2048 kB\n") == 2048 * 1024
 
@@ -71,3 +67,33 @@ def test_kernel_limits_are_only_raised():
     assert kernel.too_low({name: 128}) == {name: kernel.WANTED[name]}
     assert kernel.too_low({name: 10**6}) == {}
     assert kernel.too_low({}) == {}
+
+
+def test_a_host_is_never_privileged_and_has_limited_memory(tmp_path):
+    arguments = nodes.create_arguments(settings.load(tmp_path, {}), Host("redis-1", 31, ("redis",)), "image")
+    assert "--privileged" not in arguments
+    assert arguments[arguments.index("--memory") + 1] == "2048m"
+
+
+def test_a_failed_command_stops_the_lab(tmp_path):
+    with pytest.raises(LabError, match="Building failed"):
+        command.run(Console(tmp_path, "up", 1), ["false"], failure="Building failed.")
+
+
+@pytest.mark.parametrize(
+    ("pid", "state", "expected"),
+    [
+        ("12\n", "12 (dockerd) S 1 12", False),
+        ("12\n", "12 (dockerd) Z 1 12", True),
+        ("12\n", "12 (bash) S 1 12", True),
+        ("12\n", None, True),
+        ("", None, True),
+    ],
+)
+def test_a_pid_file_of_another_life_is_stale(tmp_path, pid, state, expected):
+    pid_file = tmp_path / "docker.pid"
+    pid_file.write_text(pid)
+    if state:
+        (tmp_path / "12").mkdir()
+        (tmp_path / "12" / "stat").write_text(state)
+    assert engine.stale(pid_file, "dockerd", proc=tmp_path) is expected

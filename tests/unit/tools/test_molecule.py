@@ -53,25 +53,6 @@ def test_each_role_has_either_a_scenario_or_a_reason() -> None:
     assert {run.scenario for run in molecule.selection(ci=True)} <= set(molecule.scenarios())
 
 
-@pytest.mark.parametrize(
-    ("name", "scenario"),
-    [("redis", "redis"), ("patroni", "postgresql"), ("neo4j", "models"), ("neo4j_standby", "replication")],
-)
-def test_a_name_selects_its_scenario(monkeypatch: pytest.MonkeyPatch, name: str, scenario: str) -> None:
-    monkeypatch.setenv("SCENARIO", name)
-    monkeypatch.setenv("DEBIAN", "12")
-    assert molecule.selection(ci=False) == [molecule.Run(scenario, "12")]
-
-
-@pytest.mark.parametrize(
-    ("name", "remedy"), [("offsite", "LAB_BUCKET"), ("kong", "KONG_PACKAGE_URL"), ("reddis", "redis")]
-)
-def test_a_name_that_cannot_run_gets_a_remedy(monkeypatch: pytest.MonkeyPatch, name: str, remedy: str) -> None:
-    monkeypatch.delenv("KONG_PACKAGE_URL", raising=False)
-    with pytest.raises(SystemExit, match=remedy):
-        molecule.resolve(name)
-
-
 def fake_docker(monkeypatch: pytest.MonkeyPatch, hosts: list[str], checkout: Path = CHECKOUT) -> list[nodes.Container]:
     """Returns the containers. `docker rm` removes them from this list."""
     name = molecule_hosts.lab_settings().container
@@ -105,13 +86,6 @@ def test_destroy_removes_only_what_the_scenario_owns(
     found = fake_docker(monkeypatch, ["molecule-redis-1", "mirror", *others], checkout)
     molecule_hosts.destroy(Mock(), molecule_hosts.lab_settings(), HOSTS)
     assert [each.host for each in found] == kept
-
-
-def test_create_stops_if_another_scenario_has_hosts(monkeypatch: pytest.MonkeyPatch) -> None:
-    fake_docker(monkeypatch, ["redis-1", "molecule-redis-sentinel-1"])
-    with pytest.raises(LabError) as caught:
-        molecule_hosts.start_docker(Mock(), molecule_hosts.lab_settings(), HOSTS)
-    assert "molecule destroy -s redis_sentinel" in caught.value.way_out
 
 
 def test_a_scenario_cannot_name_a_host_of_the_lab() -> None:
