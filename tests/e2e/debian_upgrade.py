@@ -19,8 +19,9 @@ import yaml
 from lab import converge
 from tests.e2e.conftest import CHECKOUT
 from tests.e2e.ledger import eventually
+from tests.e2e.small_lab import LAB, clients, play, wait_until_healthy
 from tests.e2e.test_applications import containers
-from tests.e2e.under_load import LAB, application_data, clients, play, wait_until_healthy
+from tests.e2e.under_load import application_data
 from tests.paced import Paced
 from tests.tools.e2e import RECAP, captured
 

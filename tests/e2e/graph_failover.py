@@ -23,9 +23,8 @@ import yaml
 
 from lab import installed
 from tests.e2e.conftest import CHECKOUT
-from tests.e2e.disasters import on_host
 from tests.e2e.ledger import eventually
-from tests.e2e.under_load import LAB, docker, play
+from tests.e2e.small_lab import LAB, docker, on_host, play
 from tests.paced import Paced
 
 PAIR = ("node-1", "node-3")
@@ -76,7 +75,7 @@ class Nodes(Paced):
 
 
 def status(host: str) -> dict:
-    return json.loads(on_host(host, "neo4j-standby", "status") or "{}")
+    return json.loads(on_host(host, "neo4j-standby status") or "{}")
 
 
 def wait_for_standby() -> tuple[str, str]:
@@ -105,6 +104,4 @@ def test_the_standby_takes_over_from_a_killed_host(attempt):
     assert max(to_old.acknowledged.values()) < promoted
     assert to_new.lost_on(new) == []
     assert period <= RPO_SECONDS
-    assert on_host(new, "getent", "hosts", "neo4j.service.consul").split()[0] == LAB.address(
-        installed.HOSTS["small"][new]
-    )
+    assert on_host(new, "getent hosts neo4j.service.consul").split()[0] == LAB.address(installed.HOSTS["small"][new])

@@ -13,8 +13,7 @@ import time
 import pytest
 import yaml
 
-from tests.e2e.application_operations import IMAGE, set_application
-from tests.e2e.under_load import LAB, clients, play
+from tests.e2e.small_lab import IMAGE, LAB, clients, play, set_application
 from tests.quality.shell_examples import PAGES, examples_of
 from tests.tools.e2e import as_converged
 from tests.tools.run import CHECKOUT

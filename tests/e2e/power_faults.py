@@ -16,7 +16,7 @@ import pytest
 import yaml
 
 from tests.e2e.conftest import CHECKOUT, Platform
-from tests.e2e.under_load import LAB, play, wait_until_healthy
+from tests.e2e.small_lab import LAB, play, wait_until_healthy
 
 CLIENT, CLIENT_INDEX = "client-1", 110
 MOVE_TO_TMPFS = """set -e; systemctl stop redis-server; cp -a /var/lib/redis /run/redis-data

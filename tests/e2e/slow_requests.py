@@ -15,7 +15,7 @@ import pytest
 
 from tests.e2e.conftest import CHECKOUT
 from tests.e2e.ledger import eventually
-from tests.e2e.under_load import clients, wait_until_healthy
+from tests.e2e.small_lab import clients, wait_until_healthy
 
 UNIT = "sutazai-slow-model"
 #: The slow model's speed, the number of tokens, and whether the response is a stream.

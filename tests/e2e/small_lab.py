@@ -22,6 +22,15 @@ from tests.e2e.ledger import Edge, Ledger, eventually
 LAB = dataclasses.replace(settings.load(CHECKOUT), size="small")
 HOSTS = list(installed.HOSTS["small"])
 IMAGE = "registry.service.consul:5000/{{ lookup('sutazai.platform.agent_image') }}"
+SETTLED = {
+    "Consul": "curl -sf 127.0.0.1:8500/v1/status/leader | grep :8300",
+    "Patroni": "curl -skf https://ADDRESS:8008/cluster | grep sync_standby && curl -skf https://ADDRESS:8008/readiness",
+    "RabbitMQ": "ss -Hltn sport 5671 | grep .",
+    "Redis": "curl -sf 127.0.0.1:6380/master || curl -sf 127.0.0.1:6380/replica",
+    "the edge": "systemctl is-active haproxy && systemctl is-active envoy-gateway",
+    "the containers": "docker service ls --format={{.Replicas}} | awk -F '[/ ]' '$1 != $2 {bad=1} END {exit bad || !NR}'",
+    "the volumes": "sutazai-volumes health",
+}
 
 
 def play(name: str, *arguments: str, lab: settings.Settings = LAB, fails: bool = False) -> str:
@@ -96,11 +105,36 @@ def make_hosts(**variables: str) -> None:
     subprocess.run([sys.executable, "-m", "lab", "hosts"], cwd=CHECKOUT, env=environment, check=True)
 
 
-def leads(node) -> list[str]:
-    found = node.run(f"curl -skf -o /dev/null https://{node.address}:8008/primary && echo PostgreSQL", check=False)
-    found += node.run("curl -sf -o /dev/null http://127.0.0.1:6380/master && echo Redis", check=False)
-    found += node.run(f"ip -brief address show to {LAB.address(installed.VIP_INDEX)} | sed 's/.*/address/'")
-    return found.split()
+def address_of(host: str) -> str:
+    return LAB.address(installed.HOSTS["small"][host])
+
+
+def leader(role: str) -> str:
+    """Returns the host that leads PostgreSQL or Redis, or that has the virtual IP address."""
+    commands = {
+        "PostgreSQL": "curl -skf https://{}:8008/primary",
+        "Redis": "curl -sf http://127.0.0.1:6380/master && echo master",
+        "address": f"ip -brief address show to {LAB.address(installed.VIP_INDEX)}",
+    }
+    (found,) = [host for host in HOSTS if on_host(host, commands[role].format(address_of(host)))]
+    return found
+
+
+@contextlib.contextmanager
+def killed(*hosts: str):
+    docker("kill", *hosts)
+    try:
+        yield
+    finally:
+        docker("start", *hosts)
+
+
+def wait_until_settled() -> None:
+    """Waits until the next fault finds three members in each cluster. This takes far less CPU time than `status`."""
+    for host in HOSTS:
+        for what, command in SETTLED.items():
+            ready = f"({command.replace('ADDRESS', address_of(host))}) >/dev/null && echo ready"
+            eventually(lambda host=host, ready=ready: on_host(host, ready) or time.sleep(2), f"{what} on {host}", 600)
 
 
 @contextlib.contextmanager

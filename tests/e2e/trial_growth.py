@@ -14,12 +14,12 @@ import yaml
 
 from lab import applications, installed
 from lab.console import Console
-from tests.e2e import under_load
+from tests.e2e import small_lab
 from tests.e2e.conftest import CHECKOUT
 from tests.e2e.ledger import Edge, Ledger, eventually
 from tests.tools.e2e import RECAP, captured
 
-LAB = dataclasses.replace(under_load.LAB, size="trial")
+LAB = dataclasses.replace(small_lab.LAB, size="trial")
 FIRST, NEW_HOSTS = "trial-1", {"trial-2": 112, "trial-3": 113}
 ADDRESSES = [LAB.address(index) for index in (installed.HOSTS["trial"][FIRST], *NEW_HOSTS.values())]
 STORES = ("/apps/shop/api/redis_client", "/apps/shop/api/psycopg_client")
@@ -56,7 +56,7 @@ def test_a_trial_runs_an_application():
     applications.add(Console(LAB.directory, "trial-growth", 1), LAB, [FIRST])
     edit("hosts.yml", lambda hosts: hosts["all"]["children"].pop("volumes"))  # replication needs three hosts
     edit("group_vars/all/applications.yml", lambda listed: listed["applications"].pop())
-    under_load.play("site.yml", lab=LAB)
+    small_lab.play("site.yml", lab=LAB)
     assert stored_texts(clients(ADDRESSES[0]).edge, "trial") == [["trial"], ["trial"]]
 
 
@@ -77,13 +77,13 @@ def test_the_trial_grows_to_three_hosts_with_its_data():
     subprocess.run(["env", "SIZE=trial", sys.executable, "-m", "lab", "hosts"], cwd=CHECKOUT, check=True)
     with clients(*ADDRESSES) as ledger:
         ledger.wait_for_service()
-        under_load.play("site.yml", lab=LAB)
+        small_lab.play("site.yml", lab=LAB)
         ledger.wait_for_service()
     print(f"\ngrowth to three hosts: {ledger.figures()}")
     assert ledger.losses() == {}
 
     # The new hosts alone must have everything.
-    under_load.docker("kill", FIRST)
+    small_lab.docker("kill", FIRST)
     try:
         survivors = clients(*ADDRESSES[1:])
         assert all("trial" in texts for texts in stored_texts(survivors.edge, "grown"))
@@ -92,7 +92,7 @@ def test_the_trial_grows_to_three_hosts_with_its_data():
         ledger.client.edge = survivors.edge
         assert ledger.losses() == {}
     finally:
-        under_load.docker("start", FIRST)
+        small_lab.docker("start", FIRST)
 
 
 def on_every_host(command: str) -> set[str]:
@@ -123,7 +123,7 @@ def test_an_uninstallation_keeps_the_data_for_the_next_installation():
     assert on_every_host(LEFT_RUNNING) == set()
     assert uninstall() == {"0"}
     assert on_every_host("ls -L /etc/systemd/system/docker.service.requires") == {"sutazai-application-network.service"}
-    under_load.play("site.yml", lab=LAB)
+    small_lab.play("site.yml", lab=LAB)
     assert all({"trial", "kept"} <= set(texts) for texts in stored_texts(ledger.edge, "again"))
     assert ledger.losses() == {}
 

@@ -6,151 +6,45 @@ Losses are judged. Gaps depend on the machine, so they are only printed.
 from __future__ import annotations
 
 import contextlib
-import dataclasses
 import json
 import subprocess
-import sys
-import threading
 import time
 import uuid
 from concurrent.futures import ThreadPoolExecutor
 
-import pytest
-import yaml
-
-from lab import converge, installed, inventory, settings, variables
-from lab.console import Console
 from tests.e2e import short_certificates
-from tests.e2e.conftest import CHECKOUT
-from tests.e2e.ledger import Edge, Ledger, eventually
+from tests.e2e.ledger import eventually
+from tests.e2e.small_lab import (
+    LAB,
+    clients,
+    docker,
+    edited,
+    killed,
+    leader,
+    make_hosts,
+    play,
+    secrets,
+    wait_until_healthy,
+)
 from tests.e2e.test_applications import containers
 
-LAB = dataclasses.replace(settings.load(CHECKOUT), size="small")
 NEW_HOSTS = {"node-4": 104, "node-5": 105}
 # Two quorums, the edge, and capacity.
 GROWING_GROUPS = ("consul_servers", "redis", "load_balancers", "gateways", "fabio", "agents", "ollama")
 
 
-def play(name: str, *arguments: str, lab: settings.Settings = LAB) -> None:
-    console = Console(LAB.directory, "under-load", 1)
-    try:
-        converge.playbook(console, lab, name, *arguments, failure=f"{name} failed; see {console.log_path}")
-    except converge.LabError as error:
-        pytest.fail("\n".join([error.problem, *error.tail]), pytrace=False)
+def test_a_rolling_restart_of_redis_fails_no_request(platform):
+    def start_times() -> set[str]:
+        show = "systemctl show --value --property=ExecMainStartTimestampMonotonic redis-server"
+        return {node.run(show) for node in platform.group("redis")}
 
-
-def status() -> dict[str, dict]:
-    report = LAB.project / "status.json"
-    play("status.yml", "-e", f"status_report_file={report}")
-    return json.loads(report.read_text())
-
-
-def wait_until_healthy(meanwhile=lambda: None) -> None:
-    def healthy() -> bool:
-        meanwhile()
-        report = status()
-        print({name: entry["problems"] for name, entry in report.items() if not entry["healthy"]} or "healthy")
-        return all(entry["healthy"] for entry in report.values())
-
-    eventually(healthy, "a healthy platform", 600)
-
-
-def clients(timeout_seconds: float, memory: bool = False, ca_file: str = "") -> Ledger:
-    secrets, ca_file = yaml.safe_load(LAB.secrets_file.read_text()), ca_file or str(LAB.state / "pki" / "ca.crt")
-    members = [LAB.address(host.index) for host in inventory.load(*LAB.host_files) if "postgresql" in host.groups]
-    edge = Edge(LAB.address(installed.VIP_INDEX), ca_file, secrets["gateway_api_key"], timeout_seconds)
-    return Ledger(edge, members, secrets["patroni_application_password"], memory)
-
-
-def docker(verb: str, host: str) -> None:
-    subprocess.run(["docker", verb, LAB.container(host)], check=True, capture_output=True)
-
-
-def leads(node) -> list[str]:
-    found = node.run(f"curl -skf -o /dev/null https://{node.address}:8008/primary && echo PostgreSQL", check=False)
-    found += node.run("curl -sf -o /dev/null http://127.0.0.1:6380/master && echo Redis", check=False)
-    found += node.run(f"ip -brief address show to {LAB.address(installed.VIP_INDEX)} | sed 's/.*/address/'")
-    return found.split()
-
-
-@pytest.fixture(scope="module")
-def leader_first(platform) -> list[str]:
-    """The hosts, starting with the one that leads PostgreSQL before the first kill."""
-    return sorted(installed.HOSTS["small"], key=lambda host: "PostgreSQL" not in leads(platform.nodes[host]))
-
-
-def kill_under_load(platform, host: str) -> Ledger:
-    """Checks that the other hosts resume and have every acknowledged write, then starts the host again."""
-    led = leads(platform.nodes[host])
-    with clients(timeout_seconds=10, memory=platform.has_memory) as ledger:
-        ledger.wait_for_service()
-        docker("kill", host)
-        try:
-            ledger.wait_for_service()
-            # From the two hosts that are left: the third one's disk may never come back.
-            ledger.stop()
-            lost = ledger.losses()
-        finally:
-            docker("start", host)
-    print(f"\n{host} killed (it led: {led}): {ledger.figures()}")
-    assert lost == {}
-    return ledger
-
-
-@pytest.mark.parametrize("position", range(3), ids=["leader", "second", "third"])
-def test_a_killed_host_loses_nothing(position, leader_first, platform):
-    ledger = kill_under_load(platform, leader_first[position])
-    # After pg_rewind, a standby may need one more WAL record from the leader before it accepts connections.
-    wait_until_healthy(meanwhile=ledger.insert_row)
-    assert ledger.losses() == {}
-
-
-def test_a_restore_of_consul_keeps_the_database_leader(platform):
-    def leader() -> list[str]:
-        return [node.name for node in platform.group("postgresql") if "PostgreSQL" in leads(node)]
-
-    def patronictl(command: str) -> None:
-        platform.group("postgresql")[0].run(f"patronictl -c /etc/patroni/config.yml {command}")
-
-    for node in platform.group("consul_servers"):
-        node.run("systemctl start consul-snapshot.service")
-    moment, former = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime()), leader()
-    with clients(timeout_seconds=60) as ledger:
-        patronictl("switchover --force")
-        ledger.wait_for_service()
-        current = leader()
-        patronictl("pause --wait")
-        play("restore.yml", "-e", f"restore_component=consul restore_replace_data=true restore_from={moment}")
-        patronictl("resume --wait")
-        ledger.wait_for_service()
-    print(f"\nrestore of Consul: {ledger.figures()}")
-    assert former != current == leader()
-    assert ledger.losses() == {}
-
-
-def start_times(platform, units: str) -> dict[tuple[str, str], str]:
-    show = "systemctl show --value --property=ExecMainStartTimestampMonotonic"
-    return {(name, unit): node.run(f"{show} {unit}") for name, node in platform.nodes.items() for unit in units.split()}
-
-
-RESTARTED_UNITS = {
-    "redis": "redis-server",
-    "all": "consul rabbitmq-server redis-server patroni haproxy envoy-gateway fabio docker ollama celery-worker@partition",
-}
-
-
-@pytest.mark.parametrize("component", RESTARTED_UNITS)
-def test_a_rolling_restart_fails_no_request(platform, component):
-    before = start_times(platform, RESTARTED_UNITS[component])
+    before = start_times()
     with clients(timeout_seconds=60, memory=platform.has_memory) as ledger:
         ledger.wait_for_service()
-        play("rolling_restart.yml", "-e", f"rolling_restart_component={component}")
+        play("rolling_restart.yml", "-e", "rolling_restart_component=redis")
         ledger.wait_for_service()
-    print(f"\nrolling restart of {component}: {ledger.figures()}")
-    assert ledger.losses() == {}
-    assert ledger.failed == []
-    after = start_times(platform, RESTARTED_UNITS[component])
-    assert [name for name in before if after[name] == before[name]] == []
+    print(f"\nrolling restart of Redis: {ledger.figures()}")
+    assert (ledger.losses(), ledger.failed, before & start_times()) == ({}, [], set())
 
 
 def application_data(platform, text: str) -> dict[str, list[str]]:
@@ -174,65 +68,13 @@ def application_data(platform, text: str) -> dict[str, list[str]]:
     return found
 
 
-@pytest.fixture
-def client_bundle(tmp_path):
-    """An external client's CA file, which gets next-ca.crt during the rotation's first phase."""
-    bundle, partial, stop = tmp_path / "bundle.crt", tmp_path / "partial.crt", threading.Event()
-    old = (LAB.state / "pki/ca.crt").read_text()
-    bundle.write_text(old)
-
-    def follow() -> None:
-        while not stop.wait(1):
-            with contextlib.suppress(FileNotFoundError):
-                partial.write_text(old + (LAB.state / "pki/next-ca.crt").read_text())
-                partial.replace(bundle)
-
-    thread = threading.Thread(target=follow)
-    thread.start()
-    yield str(bundle)
-    stop.set()
-    thread.join()
-
-
-def replace_every_container(platform) -> None:
-    def running() -> set[str]:
-        command = "docker ps --quiet --filter label=com.docker.swarm.service.name"
-        return {container for node in platform.group("agents") for container in node.run(command).split()}
-
-    manager, before = platform.group("swarm_managers")[0], running()
-    assert before
-    for line in manager.run("docker service ls --format '{{.Name}} {{.Mode}}'").splitlines():
-        if not line.endswith("job"):
-            manager.run(f"docker service update --force --detach {line.split()[0]}")
-    eventually(lambda: not running() & before, "the replacement of every container", 900)
-
-
-def test_a_ca_rotation_and_new_containers_fail_no_request(platform, client_bundle):
-    old, text = (LAB.state / "pki/ca.crt").read_text(), uuid.uuid4().hex
-    application_data(platform, text)
-    with clients(timeout_seconds=60, memory=platform.has_memory, ca_file=client_bundle) as ledger:
-        ledger.wait_for_service()
-        play("rotate_secrets.yml", "-e", "rotate_secrets_component=ca")
-        replace_every_container(platform)
-        ledger.wait_for_service()
-    print(f"\nCA rotation: {ledger.figures()}")
-    new = (LAB.state / "pki/ca.crt").read_text()
-    assert new != old
-    bundles = "docker ps -qf label=com.docker.swarm.service.name=ai-agent | xargs -I% docker exec % cat /etc/sutazai/pki/ca.crt"
-    assert {line for node in platform.group("agents") for line in node.run(bundles).split()} == set(new.split())
-    assert ledger.losses() == {}
-    assert ledger.failed == []
-    assert [store for store, seen in application_data(platform, "later").items() if text not in seen] == []
-    wait_until_healthy()
-
-
 TLS_PORTS = {"load_balancers": 443, "postgresql": 5432, "consul_servers": 8501, "redis": 6379}
 
 
 def test_short_certificates_renew_twice_and_fail_no_request(platform):
     """The hosts' timers install a short certificate, a second one, and the original. Each short one expires meanwhile."""
     nodes, stale = list(platform.nodes.values()), []
-    passphrase = yaml.safe_load(LAB.secrets_file.read_text())["pki_ca_passphrase"]
+    passphrase = secrets()["pki_ca_passphrase"]
     listeners = {node.name: short_certificates.own_listeners(node) for node in nodes}
     for node in nodes:
         print(f"\n{node.name}: {sorted(listeners[node.name])}")
@@ -261,31 +103,11 @@ def test_short_certificates_renew_twice_and_fail_no_request(platform):
     assert [failed for node in nodes if (failed := node.run("systemctl --failed --no-legend --plain").strip())] == []
 
 
-@pytest.mark.parametrize("component", ["redis", "rabbitmq", "postgresql"])
-def test_a_password_rotation_fails_no_request(platform, component):
-    def rotate(change) -> None:
-        own = "patroni_application_password"  # the ledger's login
-        if variables.write_secrets(LAB.secrets_file, lambda old: change(old, component) | {own: old[own]}):
-            play("rotate_secrets.yml", "-e", f"rotate_secrets_component={component}")
-
-    with clients(timeout_seconds=60, memory=platform.has_memory) as ledger:
-        ledger.wait_for_service()
-        rotate(variables.renewed_secrets)
-        rotate(variables.without_previous)
-        ledger.wait_for_service()
-    print(f"\npassword rotation of {component}: {ledger.figures()}")
-    assert ledger.losses() == {}
-    assert ledger.failed == []
-    wait_until_healthy()
-
-
 @contextlib.contextmanager
 def edited_hosts():
-    path = LAB.inventory / "hosts.yml"
-    hosts = yaml.safe_load(path.read_text())
-    yield hosts["all"]
-    path.write_text(yaml.safe_dump(hosts, sort_keys=False))
-    subprocess.run(["env", "SIZE=small", sys.executable, "-m", "lab", "hosts"], cwd=CHECKOUT, check=True)
+    with edited(LAB.inventory / "hosts.yml") as hosts:
+        yield hosts["all"]
+    make_hosts()
 
 
 def add_hosts(indexes: dict[str, int], groups: tuple[str, ...]) -> None:
@@ -364,5 +186,9 @@ def test_growth_to_five_hosts_fails_no_request(platform):
 
 def test_the_other_hosts_take_over_from_the_primary(platform):
     """This test comes last, because it does not wait for the host's return."""
-    (primary,) = [node.name for node in platform.group("postgresql") if "PostgreSQL" in leads(node)]
-    kill_under_load(platform, primary)
+    with clients(timeout_seconds=10, memory=platform.has_memory) as ledger:
+        ledger.wait_for_service()
+        with killed(leader("PostgreSQL")):
+            ledger.wait_for_service()
+            assert ledger.losses() == {}  # the third host's disk may never come back
+    print(f"\nthe primary's host was killed: {ledger.figures()}")

@@ -1,6 +1,6 @@
-"""Installs each released commit and upgrades it to HEAD while clients write. It runs only when it is named: pytest -s tests/e2e/upgrade.py
+"""Installs the release f2d8f8c and upgrades it to HEAD while clients write. It runs only when it is named: pytest -s tests/e2e/upgrade.py
 
-No other lab may be up. An upgrade that changes Docker's settings also shows that site.yml restarts the agent hosts safely.
+No other lab may be up. The upgrade changes Docker's settings, so it also shows that site.yml restarts the agent hosts safely.
 The platform has API keys, and one agent has a backlog of tasks during the whole upgrade.
 """
 
@@ -23,10 +23,7 @@ from tests.e2e.conftest import CHECKOUT
 from tests.e2e.ledger import RETRY_AFTER_SECONDS, Edge, Ledger, eventually
 from tests.paced import Paced, require
 
-#: Both commits report version 0.2.0.
-RELEASES = ("f2d8f8c", "b4c154f0")
-#: The releases whose Docker settings differ from those of HEAD.
-RESTARTS_DOCKER = {"f2d8f8c"}
+RELEASE = "f2d8f8c"
 REQUEST_PATH = "tests/e2e/platform_hosts.yml"
 VIP_INDEX = 60
 KEY, OTHER_KEY = secrets.token_hex(32), secrets.token_hex(32)
@@ -46,9 +43,9 @@ def make(lab: settings.Settings, target: str) -> None:
 
 
 @pytest.fixture
-def lab(tmp_path, release, request):
+def lab(tmp_path, request):
     output("git", "clone", CHECKOUT, tmp_path / "clone")
-    output("git", "-C", tmp_path / "clone", "checkout", release)
+    output("git", "-C", tmp_path / "clone", "checkout", RELEASE)
     hosts = yaml.safe_load((tmp_path / "clone" / REQUEST_PATH).read_text())
     hosts["all"]["vars"]["celery_inference_service_seconds"] = 0.5
     hosts["all"]["children"]["gateways"]["vars"]["gateway_routes"]["consumers"] = [
@@ -117,8 +114,7 @@ def upgrade(lab: settings.Settings) -> None:
     subprocess.run(converge.command(lab, "site.yml"), cwd=lab.checkout, env=environment, check=True)
 
 
-@pytest.mark.parametrize("release", RELEASES)
-def test_an_upgrade_from_the_released_commit_fails_no_request(lab, release):
+def test_an_upgrade_from_the_released_commit_fails_no_request(lab):
     try:
         make(lab, "lab")
     except subprocess.CalledProcessError:  # f2d8f8c fails if pgBackRest holds its lock while the stanza is created
@@ -129,10 +125,9 @@ def test_an_upgrade_from_the_released_commit_fails_no_request(lab, release):
         upgrade(lab)
         ledger.wait_for_service()
     eventually(lambda: result(ledger.edge, backlog.accepted[-1])["status"] == "done", "the end of the backlog")
-    print(f"\nupgrade from {release}: {ledger.figures()}; {len(backlog.accepted)} tasks in the backlog")
+    print(f"\nupgrade from {RELEASE}: {ledger.figures()}; {len(backlog.accepted)} tasks in the backlog")
     assert ledger.losses() == {}
     assert ledger.failed == backlog.failed == []
     assert [task_id for task_id in backlog.accepted if result(ledger.edge, task_id).get("output") != task_id] == []
     assert result(dataclasses.replace(ledger.edge, key=OTHER_KEY), backlog.accepted[0])["status"] == "pending"
-    if release in RESTARTS_DOCKER:
-        assert before.isdisjoint(docker_start_times(lab))
+    assert before.isdisjoint(docker_start_times(lab))

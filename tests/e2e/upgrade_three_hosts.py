@@ -1,4 +1,4 @@
-"""Installs the last release on three hosts with applications and a bucket, and upgrades it to HEAD under load.
+"""Installs the release b4c154f0 on three hosts with applications and a bucket, and upgrades it to HEAD under load.
 
 It runs only when it is named: pytest -s tests/e2e/upgrade_three_hosts.py. No other lab may be up. KEEP=1 keeps the upgraded lab.
 """

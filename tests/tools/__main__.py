@@ -69,6 +69,9 @@ def run_suite(name: str, suite: suites.Suite, sources: str, run: Run) -> None:
 
 def run_suites(chosen: Mapping[str, suites.Suite], run: Run) -> None:
     """Consecutive suites whose setup is the same object share one run of it."""
+    if "gate" in chosen and not run.stopped_by:
+        run_gate(gate.named_by(os.environ.get("SUITE", "")), run)
+    chosen = {name: suite for name, suite in chosen.items() if name != "gate"}
     if not chosen or run.stopped_by:
         return
     dependencies.install({package for suite in chosen.values() for package in suite.packages})

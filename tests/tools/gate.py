@@ -20,25 +20,27 @@ from tests.tools.run import CHECKOUT, Run, Step, duration, pytest, run_stage
 #: The last release, which the gate installs first.
 RELEASE = "09909537"
 STAGES = (
-    *("install", "upgrade", "clone", "old-backups", "clients", "application", "team", "faults", "revocation"),
-    *("rotation", "reboot", "replace", "recover", "rebuild"),
+    *("install", "upgrade", "clone", "old-backups", "clients", "application", "builds", "volumes", "team"),
+    *("faults", "revocation", "rotation", "reboot", "replace", "recover", "rebuild"),
 )
 #: The stages that every other stage needs.
 FIRST = STAGES[:2]
-#: The suites that the gate has replaced.
-ALIASES = {
+#: Other values of SUITE, which name stages.
+ALIASES: dict[str, Sequence[str]] = {
     "upgrade-applications": ["upgrade", "old-backups"],
     "components": ["clone", "clients"],
     "manual": ["clients"],
     "application-models": ["clients"],
-    "applications": ["application", "faults"],
-    "application-data": ["application", "faults"],
+    "applications": ["application", "builds", "faults"],
+    "application-data": ["application", "builds", "volumes"],
     "restarts": ["faults", "rotation", "reboot"],
     "team": ["team", "revocation"],
     "partial-failures": ["faults"],
     "passwords": ["rotation"],
     "disasters": ["revocation", "replace", "recover"],
     "drills": ["rebuild"],
+    **dict.fromkeys(("faults", "outages"), ("faults",)),
+    **dict.fromkeys(("servers", "services"), ("clients",)),
 }
 #: The progress lives and ends with the lab. The report and the evidence outlast it.
 PROGRESS, OUTPUT = CHECKOUT / ".lab/small/gate", CHECKOUT / ".cache/gate"
@@ -48,6 +50,12 @@ Results = dict[str, dict[str, Any]]
 
 def load_results() -> Results:
     return dict(json.loads(RESULTS.read_text(encoding="utf-8"))) if RESULTS.exists() else {}
+
+
+def named_by(suites: str) -> list[str]:
+    """Returns the stages that a value of SUITE names, or none for the whole gate."""
+    names = suites.split(",")
+    return [] if "gate" in names else [stage for name in names for stage in ALIASES.get(name, ())]
 
 
 def plan(only: Sequence[str], results: Results) -> list[str]:
@@ -91,10 +99,13 @@ def keep_evidence(name: str, began: float) -> None:
     print(f"The stage {name} failed. Its evidence is in {directory.relative_to(CHECKOUT)}. `make gate` resumes there.")
 
 
+def files(stage: str) -> list[str]:
+    return [f"tests/e2e/gate/{name}.py" for name in (stage.replace("-", "_"), "end")]
+
+
 def run_one(name: str, resumed: bool, run: Run) -> dict[str, Any]:
     """Runs a stage, and returns its result with the ledger's figures."""
-    files = [f"tests/e2e/gate/{each}.py" for each in (name.replace("-", "_"), "end")]
-    step = pytest(name, "-sx", *files, stages.SMALL_INVENTORY, environment={"SIZE": "small"}, show=True)
+    step = pytest(name, "-sx", *files(name), stages.SMALL_INVENTORY, environment={"SIZE": "small"}, show=True)
     figures, began, samples, done = PROGRESS / "figures.json", time.time(), [os.getloadavg()[0]], threading.Event()
 
     def sample() -> None:

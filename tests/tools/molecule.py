@@ -25,15 +25,15 @@ REQUIRED = {"kong": ("KONG_PACKAGE_URL", "KONG_PACKAGE_SHA256")}
 UNCOVERED = {
     **dict.fromkeys(
         ("applications", "application_network", "application_postgresql", "application_proxy", "application_redis"),
-        "It needs every store and an application's images. Run `make test SUITE=applications`.",
+        "It needs every store and an application's images. Run `make gate`.",
     ),
     **dict.fromkeys(
         ("grafana", "qdrant"), "The lab cannot download its server. `make unit` tests its generated configuration."
     ),
-    "edge_fence": "It needs Consul and the playbook gateway. Run `make test SUITE=team`.",
+    "edge_fence": "It needs Consul and the playbook gateway. Run `make gate`.",
     "glusterfs": "It needs Debian 13, and its tests change the inventory. Run `make test SUITE=volumes`.",
-    "application_backups": "It needs the applications' stores. Run `make test SUITE=application-data`.",
-    "offsite": "It needs the stores and a bucket. Run `make lab LAB_BUCKET=1`, then `pytest -sx tests/e2e/offsite.py`.",
+    "application_backups": "It needs the applications' stores. Run `make gate`.",
+    "offsite": "It needs the stores and a bucket. Run `make gate`.",
 }
 
 

@@ -118,29 +118,42 @@ def under_load(name: str, keywords: str) -> Step:
     return on_lab(name, "-s", "tests/e2e/under_load.py", "-k", keywords)
 
 
+API_EXAMPLES = on_lab("the API reference's examples", MANUAL, "-k", "api.md")
+
+
 def requests() -> list[Step]:
     tests = [f"tests/e2e/{name}" for name in LAYERS]
     return [
         *with_environment(SMALL, CURL),
-        on_lab("the API reference's examples", MANUAL, "-k", "api.md"),
+        API_EXAMPLES,
         on_lab("a request for each layer", "-n", "3", "-m", "not disruptive", "-k", "not by_grpc", *tests),
     ]
 
 
-def components() -> list[Step]:
+def components(*options: str) -> list[Step]:
     return [
-        on_lab("the lab from end to end", "-n", "3", "-m", "not disruptive", "tests/e2e"),
-        on_lab("tests that stop a service", "-m", "disruptive", "tests/e2e"),
+        on_lab("the lab from end to end", "-n", "3", "-m", "not disruptive", "tests/e2e", *options),
+        on_lab("tests that stop a service", "-m", "disruptive", "tests/e2e", *options),
+    ]
+
+
+def gate_clients() -> list[Step]:
+    """CI runs test_applications.py, which needs two applications."""
+    return [
+        API_EXAMPLES,
+        *components("--ignore=tests/e2e/test_applications.py"),
+        pytest("modules against the lab's servers", *TALK_TO_THE_LAB, environment=servers("small")),
+        Step("model clients", [PYTHON, "-m", "tests.e2e.model_clients", "openai", "langchain", "curl"]),
     ]
 
 
 def e2e() -> list[Step]:
     return [
         *with_environment(SMALL, REMOVE_LAB, NEW_HOSTS, CONVERGE, CURL, SECOND_RUN),
-        on_lab("the API reference's examples", MANUAL, "-k", "api.md"),
+        API_EXAMPLES,
         *components(),
         under_load("a rolling restart of Redis fails no request", "rolling_restart and redis"),
-        under_load("a killed host loses nothing", "killed and leader"),
+        under_load("a killed host loses nothing", "take_over"),
     ]
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
-from tests.tools import dependencies, molecule, stages
+from tests.tools import dependencies, gate, molecule, stages
 from tests.tools.molecule_hosts import RELEASES
 from tests.tools.run import Step, pytest
 from tests.tools.servers import servers
@@ -21,19 +21,40 @@ class Suite:
     packages: Sequence[str] = dependencies.LAB
 
 
-COLLECTION = ("roles", "playbooks", "plugins", "programs", "meta", "site.yml", "requirements.txt")
+def roles(*names: str, part: str = "") -> tuple[str, ...]:
+    """The files of these roles, or one folder of each, and the plugins and programs that are named after them."""
+    return tuple(
+        each for name in names for each in (f"roles/{name}/{part}*", f"plugins/*{name}*", f"programs/*{name}*")
+    )
+
+
+def e2e(*names: str) -> tuple[str, ...]:
+    return tuple(f"tests/e2e/{name}*" for name in names)
+
+
+# Only the gate depends on everything. Another suite lists the code that the gate does not run, or runs in another way.
+CODE = ("playbooks", "plugins", "programs", "meta", "site.yml", "requirements.txt")
 RUNTIME = ("runtime/src", "runtime/requirements*")
-HOSTS = (*COLLECTION, "lab", "inventories", "tests/e2e", "tests/paced.py", ":!*migrat*")
-PLATFORM = (*HOSTS, *RUNTIME)
+STORES = ("consul", "patroni", "pgbackrest", "rabbitmq", "redis", "chroma", "neo4j", "qdrant", "offsite", "*backups")
+MIGRATION = (
+    "playbooks/migrate",
+    "plugins/*migrat*",
+    "programs/*migrat*",
+    "roles/redis_copier/tasks",
+    "runtime/src/*copier*",
+)
+CLUSTERS = (*roles("consul", "rabbitmq", "redis", "patroni", part="tasks"), "playbooks/rolling_upgrade.yml")
+NEW_INVENTORY = ("examples/inventory", "*new_inventory*")
+#: A new version, or a change that needs an upgrade note.
+FORMATS = ("galaxy.yml", "docs/operate/upgrades.md")
+SCALING = ("playbooks/scale*",)
 
 TOPOLOGY = {"SIZE": "full", "LAB_MORE_HOSTS": "tests/e2e/topology_hosts.yml"}
 TOPOLOGY_INVENTORY = ("--inventory=inventories/lab", f"--inventory={TOPOLOGY['LAB_MORE_HOSTS']}")
-BUCKET = {**stages.SMALL, "LAB_BUCKET": "1"}
 CHECK_NEW_HOSTS = Step("check mode on new hosts", [*TOOL, "fresh"], needs=[NEW_HOSTS.name])
 
 LOOPBACK = [stages.BINARIES, stages.RUNTIME_VENV]
 THREE_HOSTS = [REMOVE_LAB, *with_environment(stages.SMALL, NEW_HOSTS, CONVERGE)]
-WITH_BUCKET = [REMOVE_LAB, *with_environment(BUCKET, NEW_HOSTS, CONVERGE)]
 SEPARATE_HOSTS = [REMOVE_LAB, *with_environment(TOPOLOGY, NEW_HOSTS, CHECK_NEW_HOSTS, CONVERGE)]
 
 
@@ -85,23 +106,41 @@ def interruptions() -> list[Step]:
     )
 
 
-def upgrade_from(release: str) -> Suite:
-    step = pytest(f"from {release}", "-s", "tests/e2e/upgrade.py", "-k", release, show=True)
-    return Suite(f"27 hosts: an upgrade from the release {release} under load", PLATFORM, [REMOVE_LAB], lambda: [step])
-
-
 #: In running order. Among the suites that share a lab, those that change the lab most come last.
 SUITES = {
+    "gate": Suite(
+        "Three hosts with an application and a bucket: one platform's life, from the last release to a rebuild",
+        (
+            "roles",
+            *CODE,
+            *RUNTIME,
+            "examples/inventory",
+            "lab",
+            *e2e("gate", "test_", "ledger", "small_lab"),
+            ":!*migrat*",
+        ),
+        [],
+        list,  # tests/tools/gate.py has the steps
+        (*dependencies.LAB, "chromium", "postgresql", "python3-psycopg2", "restic", "seaweedfs"),
+    ),
     "operations": Suite(
         "Loopback: restarts, upgrades, rotations, status, drift, bundles, the edge's roles, monitoring and alerts",
-        (*COLLECTION, *RUNTIME, "tests/integration", "tests/quality", "tests/unit", "lab", ":!*migrat*"),
+        ("roles", *CODE, "tests/integration", ":!*migrat*", *(f":!roles/{name}/templates/*" for name in STORES)),
         LOOPBACK,
         lambda: [stages.loopback_tests("operations", "tests/integration", "tests/quality", "tests/unit")],
         (*dependencies.SERVERS, *dependencies.MONITORING, *dependencies.OPERATIONS),
     ),
     "stores": Suite(
         "Loopback: scaling, backups, recovery and migration of the data stores",
-        (*COLLECTION, "tests/integration", "tests/paced.py", "runtime/src/sutazai_runtime/history"),
+        (
+            *roles(*STORES),
+            "plugins/*postgresql*",
+            "plugins/*recovery*",
+            "plugins/*failover*",
+            *MIGRATION,
+            "tests/integration",
+            "runtime/src/*history*",
+        ),
         LOOPBACK,
         lambda: [stages.loopback_tests("stores", "tests/integration")],
         (*dependencies.SERVERS, "patroni", "python3-pysyncobj", "docker-registry", "skopeo"),
@@ -115,128 +154,78 @@ SUITES = {
     ),
     "compatibility": Suite(
         "All checks of `ansible-test sanity`, and the newest Ansible",
-        (*COLLECTION, "tests/newest.txt"),
+        ("plugins", "meta/runtime.yml", "requirements.txt", "tests/newest.txt"),
         [],
         lambda: [stages.SANITY, stages.NEWEST],
     ),
-    "gate": Suite(
-        "Three hosts with an application and a bucket: one platform's life, from the last release to a rebuild",
-        PLATFORM,
-        [],
-        list,
-        (*dependencies.LAB, "chromium", "postgresql", "python3-psycopg2", "restic", "seaweedfs"),
-    ),
-    "components": Suite(
-        "Three hosts: all end-to-end tests, the modules against the lab's servers, and a second controller",
-        (*PLATFORM, *stages.TALK_TO_THE_LAB),
-        THREE_HOSTS,
-        lambda: [
-            *stages.components(),
-            pytest("modules against the lab's servers", *stages.TALK_TO_THE_LAB, environment=servers("small")),
-            *named_files("second_controller"),
-        ],
-        (*dependencies.LAB, "chromium", "postgresql", "python3-psycopg2"),
-    ),
-    "manual": Suite(
+    "examples": Suite(
         "Three hosts: the manual's shell examples, and ten model clients, which need Node.js 20 or newer",
-        (*PLATFORM, "docs", "README.md"),
+        ("README.md", "docs/start", "docs/operate", *e2e("manual", "model_clients")),
         THREE_HOSTS,
         lambda: [*named_files("manual"), program("model_clients")],
     ),
-    "restarts": Suite(
-        "Three hosts under load: each host is killed, every component restarts, and the CA is rotated",
-        PLATFORM,
+    "certificates": Suite(
+        "Three hosts under load: certificates that last minutes renew twice",
+        (*roles("pki"), *e2e("short_certificates")),
         THREE_HOSTS,
-        lambda: [
-            under_load("each host, killed in turn", "killed"),
-            under_load("rolling restarts and rotations fail no request", "rolling_restart or ca_rotation"),
-            under_load("a restore of Consul keeps the database leader", "restore_of_consul"),
-            under_load("short certificates renew twice", "renew_twice"),
-        ],
+        lambda: [under_load("short certificates renew twice", "renew_twice")],
     ),
     "slow-requests": Suite(
         "Three hosts: model requests of up to 15 minutes, while the agents, workers and proxies restart",
-        (*PLATFORM, "runtime/tests/slow_model.py"),
+        (*RUNTIME, *roles("celery", "agent", "ollama", part="defaults"), "runtime/tests/slow_model.py", *e2e("slow_")),
         THREE_HOSTS,
         lambda: named_files("slow_requests"),
     ),
-    "partial-failures": Suite(
-        "Three hosts with a stub model: broken links, isolated and frozen hosts, stopped and frozen units, and 30 seeded faults",
-        (*PLATFORM, "runtime/tests/slow_model.py"),
+    "durable-jobs": Suite(
+        "Three hosts: the example `durable_jobs` while each host is killed",
+        ("examples/durable_jobs", *e2e("application_durability", "durability")),
         THREE_HOSTS,
-        lambda: named_files("partial_failures"),
+        lambda: named_files("application_durability"),
     ),
-    "application-models": Suite(
-        "Three hosts: an application's Ollama client with a budget, the stop switch, frozen models and a killed host",
-        (*PLATFORM, "runtime/tests/slow_model.py"),
+    "graph": Suite(
+        "Three hosts: the host of Neo4j's primary is killed",
+        (*roles("neo4j"), *e2e("graph_failover")),
         THREE_HOSTS,
-        lambda: named_files("application_models"),
-    ),
-    "team": Suite(
-        "Three hosts: two runs at once, an old commit, and a revoked key and a release while each host is down",
-        PLATFORM,
-        THREE_HOSTS,
-        lambda: named_files("team"),
-    ),
-    "passwords": Suite(
-        "Three hosts under load: the passwords of Redis, RabbitMQ and PostgreSQL are rotated",
-        PLATFORM,
-        THREE_HOSTS,
-        lambda: [under_load("password rotations fail no request", "password_rotation")],
-    ),
-    "applications": Suite(
-        "Three hosts: the sample applications through an update, killed hosts, a drain, a build and a removal",
-        PLATFORM,
-        THREE_HOSTS,
-        lambda: named_files("application_faults", "application_operations"),
-    ),
-    "disasters": Suite(
-        "Three hosts under load: cold starts, a host's replacement, and the recovery from two destroyed hosts",
-        PLATFORM,
-        THREE_HOSTS,
-        lambda: named_files("disasters"),
+        lambda: named_files("graph_failover"),
     ),
     "growth": Suite(
         "Three hosts under load: scaling out to five hosts, and the removal of a node with applications",
-        PLATFORM,
+        (*SCALING, *e2e("under_load")),
         THREE_HOSTS,
         lambda: [under_load("growth to five hosts", "growth"), under_load("a node is removed", "removed_node")],
     ),
-    "application-data": Suite(
-        "Three hosts and a bucket: releases, restores of one application, moved volumes, and jobs on killed hosts",
-        PLATFORM,
-        WITH_BUCKET,
-        lambda: with_environment(
-            BUCKET, *named_files(*(f"application_{name}" for name in ("releases", "restore", "volumes", "durability")))
-        ),
-        (*dependencies.LAB, "restic", "seaweedfs"),
+    "power": Suite(
+        "Three hosts: `failover_test` with a full disk, a stopped failure domain, and all hosts off",
+        (*roles("failover"), *e2e("power_faults")),
+        [REMOVE_LAB, *THREE_HOSTS[1:]],  # its own lab, because it adds a host
+        lambda: named_files("power_faults"),
     ),
-    "drills": Suite(
-        "Three hosts and a bucket: the restore drill, a rebuild, Neo4j's failover, power failures and a full disk",
-        PLATFORM,
-        WITH_BUCKET,
-        lambda: [
-            pytest(name, "-sx", f"tests/e2e/{name}.py", stages.SMALL_INVENTORY, environment=BUCKET, show=True)
-            for name in ("offsite", "graph_failover", "power_faults")
-        ],
-        (*dependencies.LAB, "restic", "seaweedfs"),
+    "migration": Suite(
+        "Three hosts and a Compose host: the migration, its rollback and its end, while clients write",
+        (*MIGRATION, "lab/compose_*", "benchmarks/migration_compose"),
+        [REMOVE_LAB],
+        lambda: with_environment(
+            {"SIZE": "small", "LAB_COMPOSE_PLATFORM": "1"},
+            *(NEW_HOSTS, CONVERGE),
+            Step("migrate", [PYTHON, "-m", "benchmarks", "migration_compose"], needs=[CONVERGE.name], show=True),
+        ),
     ),
     "topology": Suite(
         "19 hosts: three Consul servers, quorum and mirrored queues, six Redis nodes, replicated PostgreSQL and a gateway pair",
-        (*HOSTS, stages.WITH_ITS_BROKER, stages.STOPS_MEMBERS),
+        (*CLUSTERS, "inventories/lab", *e2e("topology"), stages.WITH_ITS_BROKER, stages.STOPS_MEMBERS),
         SEPARATE_HOSTS,
         topology,
         (*dependencies.LAB, "chromium"),
     ),
     "topology-faults": Suite(
         "The same 19 hosts: killed leaders, restores, reboots and the scaling of Redis",
-        HOSTS,
+        (*roles("redis", "failover", part="tasks"), *SCALING, "playbooks/*restore*", *e2e("restore", "reboot")),
         SEPARATE_HOSTS,
         topology_faults,
     ),
     "trial": Suite(
         "One host: check mode, the installation with Ansible's default settings, and a second run",
-        PLATFORM,
+        ("playbooks/site.yml", "playbooks/preflight.yml", *NEW_INVENTORY),
         [REMOVE_LAB],
         lambda: with_environment(
             {"SIZE": "trial"},
@@ -246,7 +235,7 @@ SUITES = {
     ),
     "trial-growth": Suite(
         "One host with an application grows to three under load; then the platform is uninstalled",
-        PLATFORM,
+        ("playbooks/*uninstall*", "plugins/*uninstall*", *NEW_INVENTORY, *e2e("trial_growth")),
         [REMOVE_LAB],
         lambda: with_environment(
             {"SIZE": "trial"},
@@ -256,7 +245,7 @@ SUITES = {
     ),
     "debian": Suite(
         "Three hosts with applications: the upgrade from Debian 12 to 13 under load, with an interruption",
-        PLATFORM,
+        ("playbooks/*debian*", "plugins/*debian*", "roles/*/vars/debian-*", *e2e("debian_upgrade")),
         [REMOVE_LAB],
         lambda: with_environment(
             {**stages.SMALL, "LAB_RELEASE": "bookworm"},
@@ -264,30 +253,34 @@ SUITES = {
             pytest("Debian 12 to 13", "-sx", "tests/e2e/debian_upgrade.py", stages.SMALL_INVENTORY, show=True),
         ),
     ),
-    "upgrade-applications": Suite(
-        "Three hosts with applications and a bucket: an upgrade from the last release under load",
-        PLATFORM,
+    "upgrade": Suite(
+        "Three hosts with applications and a bucket: an upgrade from the release b4c154f0, and restores of its backups",
+        (*FORMATS, *e2e("upgrade_three_hosts", "upgraded")),
         [REMOVE_LAB],
-        lambda: [pytest("from the last release", "-s", "tests/e2e/upgrade_three_hosts.py", show=True)],
+        lambda: [pytest("from b4c154f0", "-s", "tests/e2e/upgrade_three_hosts.py", show=True)],
         (*dependencies.LAB, "restic", "seaweedfs"),
     ),
-    "upgrade": upgrade_from("b4c154f0"),
-    "upgrade-older": upgrade_from("f2d8f8c"),
+    "upgrade-older": Suite(
+        "27 hosts: an upgrade from the release f2d8f8c under load",
+        (*FORMATS, "tests/e2e/upgrade.py"),
+        [REMOVE_LAB],
+        lambda: [pytest("from f2d8f8c", "-s", "tests/e2e/upgrade.py", show=True)],
+    ),
     "interruptions": Suite(
         "27 hosts: each layer's installation is killed, interrupted and resumed; then a backup host is lost",
-        PLATFORM,
+        ("plugins/*clustered_service*", "roles/*/tasks/cluster.yml", *e2e("interrupted", "backup_host_dies")),
         [REMOVE_LAB],
         interruptions,
     ),
     "offline": Suite(
         "Separate hosts: the four clusters are installed from a bundle, without a network",
-        HOSTS,
+        (*roles("artifact"), "plugins/*bundle*", "playbooks/*bundle*", *e2e("airgap")),
         [REMOVE_LAB],
         lambda: with_environment({"SIZE": "full", "LAB_MORE_HOSTS": ""}, program("airgap")),
     ),
     "volumes": Suite(
         "Four hosts: GlusterFS through locks, a partition, a split-brain, killed hosts, lost and full disks, and a new CA",
-        ("roles/glusterfs", "plugins/*glusterfs*", "plugins/module_utils/volumes/members.py", "tests/e2e/volumes.py"),
+        (*roles("glusterfs"), "plugins/module_utils/volumes/members.py", "tests/e2e/volumes.py"),
         [],
         lambda: [pytest("the replicated file system", "-sx", "tests/e2e/volumes.py", show=True)],
     ),
@@ -306,19 +299,17 @@ SUITES = {
     ),
     "vm": Suite(
         "One emulated machine: kernel settings, time, AppArmor, the firewall, the watchdog, a reboot and a power cut",
-        HOSTS,
+        (*roles("base", "firewall"), "lab/vm.py", *e2e("virtual_machine")),
         [],
         lambda: [pytest("the roles on a virtual machine", "-s", "tests/e2e/virtual_machine.py", show=True)],
     ),
 }
 #: Other names that SUITE accepts.
 ALIASES = {
+    **{name: ["gate"] for name in gate.ALIASES},
     "clusters": ["topology"],
     "failover": ["topology-faults"],
-    "faults": ["restarts"],
-    "outages": ["restarts"],
-    "servers": ["stores", "components"],
-    "services": ["components"],
+    "servers": ["stores", "gate"],
     "none": [],
 }
 #: Applied to the three-host lab. Its second run of site fails if one of them is missing from the output.
@@ -339,12 +330,12 @@ NO_SERVER = (
 NEVER = {
     "chroma": FULL_LAB,
     "envoy": "lab only: `make molecule`",
-    "llama_server": "lab only: `make test SUITE=components`",
-    "failover": "lab only: `make test SUITE=topology-faults`",
+    "llama_server": "lab only: `make gate`",
+    "failover": "lab only: `make gate`",
     "flower": "lab only: `make molecule`",
     "jaeger": FULL_LAB,
     "neo4j": FULL_LAB,
-    "offsite": "lab only: `make test SUITE=drills`",
+    "offsite": "lab only: `make gate`",
     "otel_collector": FULL_LAB,
     "redis_copier": "lab only: `make migration-demo`",
     "victoriametrics": FULL_LAB,
@@ -360,7 +351,7 @@ def scenario(run: molecule.Run) -> tuple[str, Suite]:
     step = Step(f"{run.scenario} on Debian {run.debian}", command, show=True)
     sources = [f"molecule/{run.scenario}", ".config/molecule", "plugins/module_utils/common"]
     for role in molecule.roles_of(run.scenario):
-        sources += [f"roles/{role}", f"plugins/*{role}*", f"programs/*{role}*", f"tests/e2e/test_{role}*"]
+        sources += [*roles(role), *e2e(f"test_{role}")]
     return f"molecule/{run.scenario}/{run.debian}", Suite(step.name, sources, [], lambda: [step])
 
 

@@ -8,22 +8,11 @@ services:
     volumes: ["./worker.py:/srv/worker.py:ro", "./libraries:/libraries:ro"]
   receiver:
     image: ${PYTHON_IMAGE}
-    command: python /srv/services.py receiver
+    command: python /srv/services.py
     init: true
     environment: {DATABASE_URL: "postgresql://jobs:${DB_PASSWORD}@postgres/receiver"}
     ports: [8080]
     volumes: ["./services.py:/srv/services.py:ro"]
     deploy: {replicas: 3}
-  files:
-    image: ${PYTHON_IMAGE}
-    command: python /srv/services.py files
-    init: true
-    user: "0"
-    ports: [8080]
-    volumes: ["./services.py:/srv/services.py:ro", "shared:/files"]
-    deploy: {replicas: 3}
   postgres:
     volumes: ["./init.sql:/docker-entrypoint-initdb.d/init.sql:ro"]
-
-volumes:
-  shared:

@@ -1,13 +1,11 @@
-"""Usage: services.py receiver|files"""
+"""The receiver of the durable jobs' results."""
 
 import json
 import os
-import sys
 import threading
 import time
 import uuid
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from pathlib import Path
 
 import psycopg
 
@@ -47,21 +45,5 @@ class Receiver(Handler):
         self.respond(query("SELECT path, prompt, response, deliveries FROM effects WHERE prompt ^@ %s", self.path[1:]))
 
 
-class Files(Handler):
-    """Acknowledges a file after it and its directory are synced."""
-
-    def do_POST(self):
-        with Path("/files", Path(self.path).name).open("x", encoding="ascii") as file:
-            file.write(self.body())
-            file.flush()
-            os.fsync(file.fileno())
-        directory = os.open("/files", os.O_RDONLY)
-        try:
-            os.fsync(directory)
-        finally:
-            os.close(directory)
-        self.respond({})
-
-
 ThreadingHTTPServer.request_queue_size = 64
-ThreadingHTTPServer(("", 8080), {"receiver": Receiver, "files": Files}[sys.argv[1]]).serve_forever(poll_interval=60)
+ThreadingHTTPServer(("", 8080), Receiver).serve_forever(poll_interval=60)

@@ -9,7 +9,7 @@ import pytest
 
 from tests.quality.project import CHECKOUT, roles
 from tests.tools import __main__ as targets
-from tests.tools import dependencies, results, selection, skips, stages, suites, typecheck, unprivileged
+from tests.tools import dependencies, gate, results, selection, skips, stages, suites, typecheck, unprivileged
 from tests.tools import run as runner
 from tests.tools.run import Run, Step
 
@@ -39,6 +39,34 @@ def test_suites_can_be_named():
         suites.chosen("fast")
 
 
+def test_a_template_needs_the_gate_and_at_most_two_more_suites():
+    sources = {name: set(stages.tracked(*suite.sources)) for name, suite in suites.SUITES.items()}
+    due = {path: [name for name in sources if path in sources[name]] for path in stages.tracked("roles/*/templates/*")}
+    assert due and {path: names for path, names in due.items() if names[:1] != ["gate"] or len(names) > 3} == {}
+
+
+def test_every_source_of_a_suite_exists():
+    """`roles` also names plugins and programs that a role may not have."""
+    patterns = {each for suite in suites.SUITES.values() for each in suite.sources}
+    required = [each for each in patterns if not each.startswith((":", "plugins/*", "programs/*"))]
+    assert [each for each in required if not stages.tracked(each)] == []
+
+
+@pytest.mark.parametrize(
+    ("passed", "only", "planned"),
+    [
+        ((), [], gate.STAGES),
+        (gate.STAGES[:-2], [], gate.STAGES[-2:]),
+        (gate.STAGES, [], gate.STAGES),
+        (gate.STAGES[:4], ["team", "clone"], ("clone", "team")),
+        ((), gate.named_by("passwords,stores"), ("install", "upgrade", "rotation")),
+        (gate.STAGES[:4], ["upgrade"], ("install", "upgrade")),
+    ],
+)
+def test_the_gate_resumes_and_repeats_stages(passed, only, planned):
+    assert gate.plan(only, {name: {"passed": True} for name in passed}) == list(planned)
+
+
 @pytest.mark.parametrize("only", [[], ["loopback"], ["install", "requests"], ["hosts", "install"]], ids=str)
 def test_no_lane_waits_for_a_step_that_the_run_lacks(only):
     parts = [part for lane in stages.ci_lanes(only) for part in lane]
@@ -62,6 +90,8 @@ def test_every_test_file_runs_in_make_test_in_ci_or_in_a_suite():
     for command in commands:  # a test may start pytest on another file
         for path in [word for word in command if re.fullmatch(r"tests/e2e/\w+\.py", word)]:
             command.update(re.findall(r'"pytest", .*"(tests/e2e/\w+\.py)"', (CHECKOUT / path).read_text()))
+    commands.append({file for stage in gate.STAGES for file in gate.files(stage)})
+    commands += [set(step.argv) for step in stages.gate_clients()]
     omitted = []
     for path in stages.tracked("*.py"):
         text, names = (CHECKOUT / path).read_text(), {path}

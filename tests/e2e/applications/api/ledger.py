@@ -13,6 +13,7 @@ def rows(text):
         if text == "all":
             return [row[0] for row in connection.execute("SELECT number FROM ledger")]
         connection.execute("INSERT INTO ledger VALUES (%s)", [int(text)])
+    return None
 
 
 def keys(text):
@@ -23,6 +24,7 @@ def keys(text):
             return list(map(int, client.smembers("ledger")))
         client.sadd("ledger", text)
         assert client.wait(1, 2000), "No replica has the key."
+    return None
 
 
 def messages(text):
@@ -36,6 +38,7 @@ def messages(text):
         if text == "all":
             return list(map(int, iter(lambda: channel.basic_get("ledger", auto_ack=True)[2], None)))
         channel.basic_publish("", "ledger", text.encode(), pika.BasicProperties(delivery_mode=2), mandatory=True)
+    return None
 
 
 def files(text):
@@ -51,3 +54,4 @@ def files(text):
         file.write(f"\n{text}\n")
         file.flush()
         os.fsync(file.fileno())
+    return None

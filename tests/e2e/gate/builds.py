@@ -1,11 +1,7 @@
-"""Release, rollback and commands on the three-host lab. The tests build on each other, and run only by name:
-
-pytest -s tests/e2e/application_releases.py
-"""
+"""Builds a second application's image, releases it and rolls it back."""
 
 from __future__ import annotations
 
-import time
 import uuid
 from pathlib import Path
 from typing import Any
@@ -13,9 +9,7 @@ from typing import Any
 import pytest
 
 from tests.e2e import nginx_application
-from tests.e2e.application_operations import set_application
-from tests.e2e.under_load import LAB, play
-from tests.tools.e2e import captured
+from tests.e2e.small_lab import LAB, play, set_application
 
 SOURCE = LAB.project / "files/web"
 SECRET = "example-pepper"
@@ -31,11 +25,7 @@ def web(**api: object) -> dict[str, Any]:
 
 
 def run(playbook: str, *variables: str, fails: bool = False) -> str:
-    started = time.monotonic()
-    result = captured(f"application_{playbook}.yml", "-eapplication=web", *(f"-e{each}" for each in variables))
-    print(f"\n{playbook}: {time.monotonic() - started:.0f} s")
-    assert bool(result.returncode) == fails, result.stdout[-4000:]
-    return result.stdout
+    return play(f"application_{playbook}.yml", "-eapplication=web", *(f"-e{each}" for each in variables), fails=fails)
 
 
 def new_code() -> str:
@@ -47,7 +37,7 @@ def response() -> str:
     return run("exec", "service=proxy", "command=\"sh -c 'wget -qO- 127.0.0.1'\"")
 
 
-def test_nginx_serves_the_first_deployment(tmp_path: Path) -> None:
+def test_nginx_serves_the_first_deployment(ledger, tmp_path: Path) -> None:
     SOURCE.mkdir(exist_ok=True)
     (SOURCE / "root.tar").write_bytes(nginx_application.root_file_system(tmp_path).read_bytes())
     code = new_code()
@@ -56,8 +46,7 @@ def test_nginx_serves_the_first_deployment(tmp_path: Path) -> None:
     assert code in response()
 
 
-def test_nginx_serves_a_release_and_its_rollback(monkeypatch) -> None:
-    monkeypatch.setenv("LAB_STRATEGY", "linear")  # the printed times are those of stock Ansible
+def test_nginx_serves_a_release_and_its_rollback() -> None:
     old, new = (SOURCE / "code").read_text(), new_code()
     run("release", "service=api")
     assert new in response()
@@ -81,7 +70,6 @@ def test_a_failed_release_prints_the_containers_output_without_secrets() -> None
     environment = {"HOST": "localhost", "API_KEY": "local", "PEPPER": SECRET}
     set_application(web(healthcheck=check, command=command, environment=environment))
     output = run("release", "service=api", fails=True)
-    print(output.rpartition("TASK [")[2])
     assert "started on localhost with [redacted]" in output and "Connection refused" in output
     assert SECRET not in output and "Most relevant" not in output
 

@@ -1,8 +1,7 @@
-"""Runs playbooks from an empty home directory against the three-host lab. It runs only when named: pytest tests/e2e/second_controller.py"""
+"""Runs playbooks from an empty home directory: without the keys, and from a fresh clone."""
 
 from __future__ import annotations
 
-import dataclasses
 import os
 import re
 import shutil
@@ -11,10 +10,10 @@ from pathlib import Path
 
 import pytest
 
-from lab import bucket, converge, settings
+from lab import converge
 from tests.e2e.conftest import CHECKOUT, SOCKETS, Platform
+from tests.e2e.small_lab import LAB
 
-LAB = dataclasses.replace(settings.load(CHECKOUT), size="small")
 # Running services write below /var and /run, and Python caches bytecode.
 FILES = r"find /etc /opt /usr/local /var/lib/dpkg -name __pycache__ -prune -o ! -type d -printf '%p %s %C@\n'"
 
@@ -55,11 +54,9 @@ def test_a_second_controller_is_rejected_before_any_change(platform: Platform, t
 
 
 @pytest.mark.usefixtures("forget_revision")
-def test_site_from_a_fresh_clone_changes_nothing(platform: Platform, tmp_path: Path) -> None:
-    assert LAB.state_in_inventory, "This lab has the inventory of an earlier release. Create a new lab."
+def test_site_from_a_fresh_clone_changes_nothing(ledger, platform: Platform, tmp_path: Path) -> None:
     home, repository, clone = tmp_path / "home", tmp_path / "repository", tmp_path / "another path"
     home.mkdir()
-    (tmp_path / "password").write_text("the-vault-password-of-this-test")
     environment = {
         **os.environ,
         **converge.environment(LAB),
@@ -69,7 +66,6 @@ def test_site_from_a_fresh_clone_changes_nothing(platform: Platform, tmp_path: P
         "LOGNAME": "second",
         "ANSIBLE_COLLECTIONS_PATH": str(clone / "collections"),
         "ANSIBLE_SSH_CONTROL_PATH_DIR": SOCKETS,
-        "ANSIBLE_VAULT_PASSWORD_FILE": str(tmp_path / "password"),
     }
 
     def run(directory: Path, *command: str | Path) -> str:
@@ -78,10 +74,10 @@ def test_site_from_a_fresh_clone_changes_nothing(platform: Platform, tmp_path: P
         assert done.returncode == 0, (done.stdout + done.stderr)[-3000:]
         return done.stdout
 
-    shutil.copytree(LAB.project, repository, symlinks=True, ignore=shutil.ignore_patterns("__pycache__"))
+    shutil.copytree(
+        LAB.project, repository, symlinks=True, ignore=shutil.ignore_patterns("__pycache__", "weed", "gate")
+    )
     (repository / "inventory/group_vars/all/.gitignore").unlink()
-    if not bucket.variables_file(LAB).exists():  # an edited inventory would be uploaded, which is a change
-        run(repository, "ansible-vault", "encrypt", "inventory/group_vars/all/vault.yml")
     for command in ("init", "add --all", "commit --message=platform"):
         run(repository, "git", "-c", "user.name=test", "-c", "user.email=test@example.com", *command.split())
     run(tmp_path, "git", "clone", repository, clone)

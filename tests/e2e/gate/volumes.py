@@ -1,15 +1,18 @@
-"""A local volume becomes a replicated one on the three-host lab. The tests run in order, and only when the file is named."""
+"""A second application's local volume returns from the bucket on another node, and then becomes a replicated one."""
 
 from __future__ import annotations
 
-from tests.e2e.application_operations import IMAGE, set_application
 from tests.e2e.ledger import eventually
+from tests.e2e.small_lab import IMAGE, LAB, play, set_application
 from tests.e2e.test_applications import containers
-from tests.e2e.under_load import LAB, play
-from tests.tools.e2e import captured
 
 PROJECT = LAB.project / "files/folders"
 SERVICES = ("applications.yml", "--tags=application_services")
+FOLDERS = (
+    "-e",
+    "application=folders backup_component=applications restore_component=applications restore_replace_data=true",
+)
+READ = "cat /var/tmp/note; stat -c %u:%a /var/tmp /var/tmp/note"
 IDLE = {"image": IMAGE, "entrypoint": ["sleep", "infinity"], "init": True, "healthcheck": {"disable": True}}
 LOCAL = {"name": "folders", "compose_file": "files/folders/compose.yml", "services": {"writer": IDLE}}
 REPLICATED = {
@@ -27,20 +30,30 @@ def run(platform, service: str, command: str) -> list[str]:
     return [node.run(f"docker exec {container} sh -ec '{command}'", check=False) for node, container in found]
 
 
-def test_a_volume_moves_only_on_request(platform):
+def test_a_local_volume_returns_from_the_bucket_on_another_node(ledger, platform):
     (PROJECT / "data/documents").mkdir(parents=True, exist_ok=True)
     (PROJECT / "data/documents/first").write_text("seed\n")
     (PROJECT / "compose.yml").write_text("{services: {writer: {volumes: ['notes:/var/tmp']}}, volumes: {notes: {}}}")
     set_application(LOCAL)
     play("applications.yml")
-    read = "cat /var/tmp/note; stat -c %u:%a /var/tmp /var/tmp/note"
-    before = run(platform, "writer", f"echo kept > /var/tmp/note; {read}")
+    before = run(platform, "writer", f"echo kept > /var/tmp/note; {READ}")
     assert "kept" in before[0]
+    play("backup.yml", *FOLDERS)
+    ((old, _container),) = containers(platform, "folders_writer")
+    new = next(node.name for node in platform.group("agents") if node is not old)
+    old.run("docker node update --label-rm volume.sutazai.folders.folders_notes $(docker info -f {{.Swarm.NodeID}})")
+    with ledger.serving():
+        play("restore_from_bucket.yml", *FOLDERS, "-e", f"restore_without=intact restore_host={new}")
+    assert run(platform, "writer", READ) == before
+    assert containers(platform, "folders_writer")[0][0].name == new
+
+
+def test_a_volume_moves_only_on_request(platform):
+    before = run(platform, "writer", READ)
     set_application(REPLICATED)
-    rejected = captured(*SERVICES)
-    assert rejected.returncode and "move_volumes=folders" in rejected.stdout
+    assert "move_volumes=folders" in play(*SERVICES, fails=True)
     play("applications.yml", "-e", "move_volumes=folders")
-    assert run(platform, "writer", read) == before
+    assert run(platform, "writer", READ) == before
     assert "volume.sutazai" not in platform.group("swarm_managers")[0].run("docker service inspect folders_writer")
 
 
@@ -75,10 +88,9 @@ def test_no_task_runs_on_a_host_without_the_mount(platform):
 
 
 def test_a_restore_returns_the_replicated_files(platform):
-    options = ("-e", "application=folders backup_component=applications restore_component=applications")
-    play("backup.yml", *options)
+    play("backup.yml", *FOLDERS)
     assert run(platform, "writer", "rm /var/tmp/note; echo wrong | tee /data/documents/later") == ["wrong\n"]
-    play("restore.yml", *options, "-e", "restore_replace_data=true")
+    play("restore.yml", *FOLDERS)
     assert run(platform, "writer", "cat /var/tmp/note") == ["kept\n"]
     assert run(platform, "reader", "cat /documents/*") == ["seed\nmore\n"] * 3
 
