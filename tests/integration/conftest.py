@@ -28,12 +28,10 @@ LONGEST = (
     "test_consul_modules.py",
     "test_haproxy_role.py",
     "test_gateway_envoy.py",
-    "test_rolling_restart_edge.py",
     "test_python_environment.py",
     "test_rotate_secrets.py",
     "test_rolling_upgrade.py",
     "test_rolling_reboot.py",
-    "test_status.py",
 )
 
 

@@ -13,37 +13,6 @@ import yaml
 
 from tests.integration.modules import ROOT, run_ansible
 
-# What the test says is on the host; an upgrade that was noted is seen afterwards, as on a real one.
-UPGRADE_INFO = """
-import json, os
-from ansible.module_utils.basic import AnsibleModule
-
-module = AnsibleModule(argument_spec={"role": {}, "host": {}, "component": {}}, supports_check_mode=True)
-role, host = module.params["role"], module.params["host"]
-with open(os.environ["STATE"]) as file:
-    state = {**{"from": "1.0-1", "to": "1.0-1", "active": True, "restart_due": False}, **json.load(file).get(f"{role} {host}", {})}
-with open(os.environ["LOG"]) as file:
-    if f"{role} {host}" in file.read().splitlines():
-        state.update({"from": state["to"], "active": True, "restart_due": False})
-changes = [{"name": role, "from": state["from"], "to": state["to"]}] if state["from"] != state["to"] else []
-module.exit_json(
-    changed=False, component=module.params["component"], unit=role, active=state["active"], installed=state["from"],
-    running=state["from"], wanted=state["to"], changes=changes, also=[], removed=state.get("removed", []), held=[],
-    targets=[f"{role}={state['to']}"] if changes and role != "consul" else [], restart_due=state["restart_due"],
-    upgrade_due=bool(changes), due=bool(changes) or state["restart_due"] or not state["active"],
-)
-"""
-PACKAGE_UPGRADE = """
-import os
-from ansible.module_utils.basic import AnsibleModule
-
-module = AnsibleModule(argument_spec={"name": {"type": "list"}, "state": {}}, supports_check_mode=True)
-with open(os.environ["LOG"], "a") as file:
-    file.write(f"download {module.params['name'][0]}\\n")
-if "unavailable" in module.params["name"][0]:
-    module.fail_json(msg="it can't be had")
-module.exit_json(changed=True)
-"""
 # In the controller's own process: a module would be started anew for each line.
 NOTE = """
 import os
@@ -79,6 +48,15 @@ class ActionModule(ActionBase):
         with patch_module_args(given), contextlib.suppress(SystemExit):
             exec(CODE, {"__name__": "__main__"})
         return result
+"""
+
+
+def returning(**result: object) -> str:
+    """A module that accepts any option and returns a fixed result."""
+    return f"""
+from ansible.module_utils.basic import AnsibleModule, _load_params
+options = {{name: {{"type": "raw"}} for name in _load_params() if name[0] != "_"}}
+AnsibleModule(options, supports_check_mode=True).exit_json(**{result!r})
 """
 
 
@@ -133,6 +111,11 @@ class Platform:
     def note(self, line: str) -> dict:
         return {"name": "Note it", "sutazai.platform.note": {"line": line}}
 
+    def step(self, name: str) -> list[dict]:
+        """Notes the name and the host, and then fails on the hosts in `lost`."""
+        lost = {"name": "Fail", "ansible.builtin.fail": {}, "when": "inventory_hostname in lost | default([])"}
+        return [self.note(f"{name} {{{{ inventory_hostname }}}}"), lost]
+
     def verify(self, health: Mapping[str, object]) -> list[dict]:
         """Healthy, except on the host that the test names; what a role registers when it is asked."""
         return [
@@ -160,40 +143,21 @@ class Platform:
             LOG=str(self.log),
         )
 
+    def passes(self, state: object = None, *options: str, **variables: object) -> subprocess.CompletedProcess:
+        done = self.run(state, *options, **variables)
+        assert done.returncode == 0, done.stdout[-4000:] + done.stderr
+        return done
+
+    def fails(self, state: object = None, *options: str, **variables: object) -> str:
+        """Returns the output of the failed run in one line."""
+        done = self.run(state, *options, **variables)
+        assert done.returncode != 0, done.stdout[-4000:]
+        return " ".join((done.stdout + done.stderr).split())
+
+    def take_down(self, *hosts: str) -> None:
+        unreachable = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}
+        for host in hosts:
+            self.write(f"playbooks/host_vars/{host}.yml", unreachable)
+
     def noted(self) -> list[str]:
         return self.log.read_text().splitlines()
-
-
-def rolling_upgrade(
-    directory: Path,
-    groups: Mapping[str, Sequence[str]],
-    health: Mapping[str, Mapping[str, object]],
-    components: Mapping[str, str],
-    noted_as: Mapping[str, str] | None = None,
-) -> Platform:
-    """playbooks/rolling_upgrade.yml, over roles that are asked for their health (what verify registers), then for what is due, then upgraded.
-
-    A role that isn't among the components is one by itself.
-    """
-    made = Platform(
-        directory,
-        "rolling_upgrade",
-        groups,
-        {"upgrade_info": UPGRADE_INFO, "package_upgrade": PACKAGE_UPGRADE},
-        parts=("plugins/filter", "plugins/module_utils"),
-    )
-    for role, said in health.items():
-        look = {"role": role, "host": "{{ inventory_hostname }}", "component": components.get(role, role)}
-        tasks = {
-            "verify": made.verify(said),
-            "upgrade_plan": [
-                {"name": "Look", "sutazai.platform.upgrade_info": look, "register": f"__{role}_upgrade"},
-            ],
-            "upgrade": [
-                {"name": "Fail", "ansible.builtin.fail": {}, "when": "inventory_hostname in lost | default([])"},
-                made.note(f"{(noted_as or {}).get(role, role)} {{{{ inventory_hostname }}}}"),
-            ],
-        }
-        for name, content in tasks.items():
-            made.write(f"roles/{role}/tasks/{name}.yml", content)
-    return made

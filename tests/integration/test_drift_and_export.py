@@ -51,29 +51,14 @@ def drift(tmp_path):
     return made(tmp_path, "drift")
 
 
-def test_nothing_differs(drift):
-    done = drift.run(live={})
-    assert done.returncode == 0, done.stdout[-3000:] + done.stderr
-    assert "No drift: the live configuration matches the inventory." in done.stdout
-
-
-@pytest.mark.parametrize("role", ROLES)
-def test_what_one_role_finds_is_reported_and_fails_the_run(drift, role):
-    done = drift.run(live={role: "changed by hand"})
-    assert done.returncode != 0
-    assert "changed by hand" in done.stdout and f"{role}_setting" in done.stdout
-
-
 def test_what_cannot_be_read_is_a_finding_and_the_others_are_read(drift):
-    done = drift.run(live={"fabio": "changed by hand"}, unreadable="agent")
-    assert done.returncode != 0
-    assert "silence" in done.stdout and "changed by hand" in done.stdout
+    output = drift.fails(live={role: f"{role} by hand" for role in ROLES}, unreadable="agent")
+    assert "silence" in output and [role for role in ROLES if f"{role} by hand" not in output] == ["agent"]
 
 
 def test_all_is_written_as_the_variables_of_an_inventory(tmp_path):
     export = made(tmp_path, "export")
-    done = export.run(live={"swarm": "of the Swarm", "agent": "of agents", "fabio manager-1": "own"})
-    assert done.returncode == 0, done.stdout[-3000:] + done.stderr
+    export.passes(live={"swarm": "of the Swarm", "agent": "of agents", "fabio manager-1": "own"})
     written = {
         str(path.relative_to(tmp_path / "written")): yaml.safe_load(path.read_text())
         for path in (tmp_path / "written").rglob("*.yml")
@@ -117,8 +102,7 @@ def agents(tmp_path):
 
 
 def test_agents_that_run_as_the_inventory_says_differ_in_nothing_however_many_the_autoscaler_wants(agents):
-    done = agents.run(live={})
-    assert done.returncode == 0, done.stdout[-3000:] + done.stderr
+    assert "No drift: the live configuration matches the inventory." in agents.passes(live={}).stdout
 
 
 @pytest.mark.parametrize(

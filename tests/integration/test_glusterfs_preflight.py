@@ -6,14 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.integration.noting_roles import Platform
+from tests.integration.noting_roles import Platform, returning
 from tests.integration.test_second_controller import DOWN
 
-RULES = """
-from ansible.module_utils.basic import AnsibleModule
-
-AnsibleModule(argument_spec={"role": {}}).exit_json()
-"""
 BRICK = """
 from ansible.module_utils.basic import AnsibleModule
 
@@ -26,7 +21,12 @@ module.exit_json(members=[] if module.params["directory"] == "/empty" else ["c",
 def test_a_member_that_is_down_stops_only_a_change_of_members(directory: str, tmp_path: Path) -> None:
     groups = {"volumes": ["a", "b", "c"], "agents": ["client"]}
     made = Platform(
-        tmp_path, "role", groups, {"check_rules": RULES}, parts=("roles/glusterfs",), glusterfs_data_directory="/full"
+        tmp_path,
+        "role",
+        groups,
+        {"check_rules": returning()},
+        parts=("roles/glusterfs",),
+        glusterfs_data_directory="/full",
     )
     made.write("plugins/connection/down.py", DOWN)
     made.write("plugins/modules/glusterfs_brick.py", BRICK)

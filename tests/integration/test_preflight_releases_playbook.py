@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from tests.integration.modules import ROOT, run_ansible
-from tests.integration.noting_roles import Platform
+from tests.integration.noting_roles import Platform, returning
 
 CHECK = "playbooks/parts/check_releases.yml"
 INFO = """
@@ -22,22 +22,14 @@ class ActionModule(ActionBase):
             raise AnsibleConnectionFailure("The host is down.")
         return {"state": {"release": release, "packages": {}, "postgresql": [], "rabbitmq_3_10_data": False}}
 """
-SILENT = """
-from ansible.plugins.action import ActionBase
-
-class ActionModule(ActionBase):
-    def run(self, tmp=None, task_vars=None):
-        return {"plan": {}}
-"""
 
 
 def run(directory: Path, last: str, caller: dict[str, object], *arguments: str) -> tuple[str, list[str]]:
-    actions = {f"preflight_{name}": SILENT for name in ("inventory", "host", "verdict")} | {"release_info": INFO}
+    modules = {f"preflight_{name}": returning(plan={}) for name in ("inventory", "host", "verdict")}
     groups = {"postgresql": ["a", "b", "c"], "rabbitmq": ["a", "b", "c"], "gateways": ["g"]}
-    platform = Platform(directory, "caller", groups, {}, releases={"a": "", "b": "12", "c": last, "g": "13"})
+    platform = Platform(directory, "caller", groups, modules, releases={"a": "", "b": "12", "c": last, "g": "13"})
     platform.write(CHECK, (ROOT / CHECK).read_text())
-    for name, text in actions.items():
-        platform.write(f"plugins/action/{name}.py", text)
+    platform.write("plugins/action/release_info.py", INFO)
     for role in ("firewall", "patroni", "pgbouncer", "pgbackrest"):
         platform.write(f"roles/{role}/tasks/main.yml", [platform.note(role)])
     change = {"hosts": "all", "gather_facts": False, "tags": "always", "tasks": [platform.note("changed")]}

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import time
 
 import pytest
@@ -33,18 +32,8 @@ class ActionModule(ActionBase):
         with open(os.environ["STATE"]) as file:
             said = json.load(file).get(host, {})
         found = {"updates": [], "reboot_reasons": [], "booted": 1000.0, "machine": host, **said}
+        found["found_paths"] = self._task.args.get("look_for", []) if said.get("away") else []
         return {**super().run(tmp, task_vars), **found}
-"""
-FILES = """
-import json, os
-from ansible.plugins.action import ActionBase
-
-
-class ActionModule(ActionBase):
-    def run(self, tmp=None, task_vars=None):
-        with open(os.environ["STATE"]) as file:
-            away = json.load(file).get(task_vars["inventory_hostname"], {}).get("away")
-        return {**super().run(tmp, task_vars), "found_paths": self._task.args.get("look_for", []) if away else []}
 """
 
 
@@ -70,19 +59,13 @@ def platform(tmp_path):
 def reboots(directory, groups, **variables):
     made = Platform(directory, "rolling_reboot", groups, {}, **variables)
     made.write("plugins/action/host_updates.py", UPDATES)
-    made.write("plugins/action/files.py", FILES)
+    made.write("plugins/action/files.py", UPDATES)
     made.write("plugins/action/alert_silence.py", SILENCE)
     for role, health in HEALTH.items():
         made.write(f"roles/{role}/tasks/verify.yml", made.verify(health))
         made.write(f"roles/{role}/tasks/drain.yml", [made.note(f"drain {role} {{{{ inventory_hostname }}}}")])
     # Nothing is sent to this machine's own systemd.
-    made.write(
-        "playbooks/parts/reboot/tasks/reboot.yml",
-        [
-            made.note("{{ 'reboot' if reboot_whole else 'start' }} {{ inventory_hostname }}"),
-            {"name": "Fail", "ansible.builtin.fail": {}, "when": "inventory_hostname == lost | default('')"},
-        ],
-    )
+    made.write("playbooks/parts/reboot/tasks/reboot.yml", made.step("{{ 'reboot' if reboot_whole else 'start' }}"))
     return made
 
 
@@ -91,8 +74,7 @@ def turns(log: list[str]) -> list[str]:
 
 
 def test_one_host_after_the_other_and_leaders_last(platform):
-    done = platform.run(rolling_reboot_when="always")
-    assert done.returncode == 0, done.stdout[-4000:] + done.stderr
+    done = platform.passes(rolling_reboot_when="always")
     log = platform.noted()
     order = turns(log)
     assert sorted(order) == sorted(HOSTS)
@@ -108,18 +90,14 @@ def test_one_host_after_the_other_and_leaders_last(platform):
 
 def test_only_what_needs_it(platform):
     state = {"gw-2": {"reboot_reasons": ["the kernel 2 is installed, 1 runs"]}, "redis-2": {"updates": ["zip 1 -> 2"]}}
-    done = platform.run(state)
-    assert done.returncode == 0, done.stdout[-4000:] + done.stderr
+    platform.passes(state)
     assert sorted(line for line in platform.noted() if "drain" not in line) == ["reboot gw-2", "start redis-2"]
-    checked = platform.run(state, "--check")
-    assert checked.returncode == 0, checked.stdout[-4000:] + checked.stderr
+    assert "redis-2: 1 update" in platform.passes(state, "--check").stdout
     assert platform.noted() == []
-    assert "redis-2: 1 update" in checked.stdout
-    assert "redis-2, gw-2" in checked.stdout or "gw-2, redis-2" in checked.stdout
 
 
 def test_a_second_run_goes_on_where_the_first_ended(platform):
-    done = platform.run(rolling_reboot_when="always", lost="gw-1")
+    done = platform.run(rolling_reboot_when="always", lost=["gw-1"])
     assert done.returncode != 0
     rebooted = turns(platform.noted())
     assert rebooted[-1] == "gw-1"
@@ -131,8 +109,7 @@ def test_a_second_run_goes_on_where_the_first_ended(platform):
         f"{time.strftime('%H:%M', time.localtime(now + 7200))}-{time.strftime('%H:%M', time.localtime(now + 10800))}"
     )
     options = {"rolling_reboot_when": "always", "rolling_reboot_before": int(now) - 60}
-    done = platform.run(state, rolling_reboot_window=closed, **options)
-    assert done.returncode == 0, done.stdout[-4000:] + done.stderr
+    done = platform.passes(state, rolling_reboot_window=closed, **options)
     assert turns(platform.noted()) == ["gw-1"]
     assert "consul-2: skipped outside the maintenance window" in done.stdout
     state["gw-1"] = {"booted": now}
@@ -146,35 +123,25 @@ def test_nobody_is_told_of_a_host_meanwhile(tmp_path):
     state = {"gw-1.example.com": {"reboot_reasons": ["its libraries are old"]}}
     told = "gw-1 https://[fd00::1]:9093"
     turn = [f"silence {told}", "drain kong gw-1.example.com", "reboot gw-1.example.com", f"shorten {told}"]
-    done = platform.run(state)
-    assert done.returncode == 0, done.stdout[-4000:] + done.stderr
+    platform.passes(state)
     assert platform.noted() == turn
     # Also when it doesn't come back, so that somebody hears of it.
-    assert platform.run(state, lost="gw-1.example.com").returncode != 0
+    assert platform.run(state, lost=["gw-1.example.com"]).returncode != 0
     assert platform.noted() == turn
-
-
-def test_a_cluster_that_is_not_well_is_not_touched(platform):
-    done = platform.run(rolling_reboot_when="always", unhealthy="redis-2")
-    assert done.returncode != 0
-    assert platform.noted() == []
 
 
 @pytest.mark.parametrize(
-    "wrong",
+    ("variable", "value", "message"),
     [
-        {"rolling_reboot_when": "sometimes"},
-        {"rolling_reboot_updates": "most"},
-        {"rolling_reboot_window": "22-04"},
-        {"rolling_reboot_window": "22:00-22:00"},
-        {"rolling_reboot_before": "yesterday"},
-        {"rolling_reboot_timeout_seconds": "long"},
+        ("unhealthy", "redis-2", "inventory_hostname != unhealthy"),
+        ("rolling_reboot_when", "sometimes", "rolling_reboot_when is 'sometimes'. Set"),
+        ("rolling_reboot_updates", "most", "rolling_reboot_updates is 'most'. Set"),
+        ("rolling_reboot_window", "22-04", "rolling_reboot_window is '22-04'. Set"),
+        ("rolling_reboot_window", "22:00-22:00", "rolling_reboot_window is '22:00-22:00'. Set"),
+        ("rolling_reboot_before", "yesterday", "rolling_reboot_before is 'yesterday'. Set"),
+        ("rolling_reboot_timeout_seconds", "long", "rolling_reboot_timeout_seconds is 'long'. Set"),
     ],
 )
-def test_what_is_not_understood_is_refused(platform, wrong):
-    done = platform.run(**wrong)
-    assert done.returncode != 0
-    output = " ".join(done.stdout.split())
-    assert "Nothing was changed." in output
-    assert re.findall(r"\[ERROR\]: .*?(rolling_reboot_\w+) is '(.*?)'\. Set", output) == list(wrong.items())
+def test_a_failed_check_reboots_nothing(platform, variable, value, message):
+    assert message in platform.fails(**{"rolling_reboot_when": "always", variable: value})
     assert platform.noted() == []

@@ -1,37 +1,46 @@
-"""playbooks/rolling_restart.yml as it is, over roles that only note what they were asked for: who is restarted, and in what order."""
+"""playbooks/rolling_restart.yml with stub roles: the order of the hosts, and where a run stops."""
 
 from __future__ import annotations
 
 import time
+from itertools import islice
 
 import pytest
 
 from tests.integration.noting_roles import Platform
 
+#: Each letter is a host.
 GROUPS = {
-    "consul_servers": ["consul-1", "consul-2", "consul-3"],
-    "rabbitmq": ["rabbitmq-1", "rabbitmq-2"],
-    "redis": ["redis-1", "redis-2", "redis-3", "redis-4"],
-    "postgresql": ["pg-1", "pg-2"],
+    **dict.fromkeys(("consul_servers", "redis", "swarm_managers"), "abc"),
+    **dict.fromkeys(("rabbitmq", "postgresql", "load_balancers"), "ab"),
+    "agents": "d",
 }
-# What each role's verify registers, on the host that asks.
+MEMBERS = [{"name": host, "postgresql_start_time": f"{{{{ started_{host} | default(1000.0) }}}}"} for host in "ab"]
+#: What each role's verify registers. The first host leads everything, and Redis has a second master.
 HEALTH = {
-    "consul": {"__consul_info": {"is_leader": "{{ inventory_hostname == 'consul-1' }}"}},
-    "rabbitmq": {},
-    "redis": {"__redis_health": {"masters": ["redis-1", "redis-3"]}},
-    "patroni": {
-        "__patroni_health": {
-            "leader": "pg-1",
-            "members": [
-                {"name": "pg-1", "postgresql_start_time": "{{ postgresql_started['pg-1'] | float }}"},
-                {"name": "pg-2", "postgresql_start_time": "{{ postgresql_started['pg-2'] | float }}"},
-            ],
+    "consul": {"__consul_info": {"is_leader": "{{ inventory_hostname == 'a' }}"}},
+    "redis": {"__redis_health": {"masters": ["a", "b"]}},
+    "patroni": {"__patroni_health": {"leader": "a", "members": MEMBERS}},
+    "keepalived": {
+        "__keepalived_everywhere": {"results": [{"item": "a", "stdout": "eth0 UP"}, {"item": "b", "stdout": ""}]}
+    },
+    "swarm": {"__swarm_health": {"nodes": [{"hostname": host, "leader": host == "a"} for host in "abc"]}},
+    "autoscaler": {
+        "__autoscaler_metrics": {
+            "content": "# TYPE\nsutazai_autoscaler_leader {{ '1.0' if inventory_hostname == 'a' else '0.0' }}\n"
         }
     },
-    "pgbouncer": {},
+    **{role: {} for role in ("rabbitmq", "pgbouncer", "haproxy", "docker", "runtime", "celery", "kong", "fabio")},
 }
-DEFAULTS = {"consul": {"consul_servers": "{{ groups['consul_servers'] }}", "consul_restart_alone": True}}
+VARIABLES = {
+    "platform_vip": "10.0.0.9",
+    "consul_servers": ["a", "b", "c"],
+    "consul_restart_alone": True,
+    "__celery_names": ["inference", "training"],
+    "__autoscaler_units": ["sutazai-autoscaler"],
+}
 # Says since when the unit runs, as the test wants it: long ago if it says nothing.
+# Without check mode, the real module starts a stopped unit, and fails for a pattern that matches no unit.
 SERVICE = """
 import json, os, sys
 from ansible.module_utils.basic import AnsibleModule
@@ -39,118 +48,84 @@ from ansible.module_utils.basic import AnsibleModule
 module = AnsibleModule(argument_spec={"name": {"type": "str"}}, supports_check_mode=True)
 with open(os.environ["STATE"]) as file:
     started = json.load(file)
-module.exit_json(changed=False, start_time=started.get(module.params["name"], 1000.0))
+module.exit_json(failed=not module.check_mode, start_time=started.get(module.params["name"], 1000.0))
 """
 
 
 @pytest.fixture
 def platform(tmp_path):
-    platform = Platform(
-        tmp_path,
-        "rolling_restart",
-        GROUPS,
-        # Without check mode, the real module starts a stopped unit, and fails for a pattern that matches no unit.
-        {"clustered_service": SERVICE.replace("changed=False", "changed=False, failed=not module.check_mode")},
-        postgresql_started={"pg-1": 1000, "pg-2": 1000},
-    )
+    modules = {"clustered_service": SERVICE}
+    made = Platform(tmp_path, "rolling_restart", {**GROUPS, "gateways": "ab", "fabio": "ab"}, modules, **VARIABLES)
     for role, health in HEALTH.items():
-        whole = "{{ ' whole' if patroni_restart_always else '' }}"
-        tasks = {
-            "verify": platform.verify(health),
-            "restart": [
-                platform.note(f"{role} {{{{ inventory_hostname }}}}{whole}"),
-                {"name": "Fail", "ansible.builtin.fail": {}, "when": "inventory_hostname == lost | default('')"},
-            ],
-            "rebalance": [platform.note(f"{role} rebalance {{{{ inventory_hostname }}}}")],
-        }
-        for name, content in tasks.items():
-            platform.write(f"roles/{role}/tasks/{name}.yml", content)
-        platform.write(f"roles/{role}/defaults/main.yml", {"patroni_restart_always": False, **DEFAULTS.get(role, {})})
-    return platform
+        made.write(f"roles/{role}/tasks/verify.yml", made.verify(health))
+        made.write(f"roles/{role}/tasks/restart.yml", made.step(role))
+    made.write("roles/rabbitmq/tasks/rebalance.yml", made.step("rebalance"))
+    made.write("roles/agent/tasks/spread.yml", [{**made.note("spread a"), "run_once": True}])
+    return made
 
 
-def turns(*groups: list[str]) -> list[list[str]]:
-    """Within a turn the order is nobody's concern."""
-    return [sorted(group) for group in groups]
+def assert_order(log: list[str], order: str) -> None:
+    """`redis:c redis:ab` means that the step redis runs on c, and then on a and b in any order."""
+    turns = [[f"{step} {host}" for host in hosts] for step, hosts in (turn.split(":") for turn in order.split())]
+    lines = iter(log)
+    assert ([sorted(islice(lines, len(turn))) for turn in turns], list(lines)) == (turns, [])
 
 
-def in_turns(log: list[str], like: list[list[str]]) -> list[list[str]]:
-    found, rest = [], list(log)
-    for group in like:
-        found.append(sorted(rest[: len(group)]))
-        rest = rest[len(group) :]
-    return [*found, rest] if rest else found
-
-
-REDIS = turns(["redis redis-2", "redis redis-4"], ["redis redis-1", "redis redis-3"])
-
-
-def test_each_member_in_turn_and_who_leads_last(platform):
-    done = platform.run()
-    assert done.returncode == 0, done.stdout + done.stderr
-    clients = [host for group, hosts in GROUPS.items() if group != "consul_servers" for host in hosts]
-    wanted = turns(
-        ["consul consul-2", "consul consul-3"],
-        ["consul consul-1"],
-        [f"consul {host}" for host in clients],
-        ["rabbitmq rabbitmq-1", "rabbitmq rabbitmq-2"],
-        ["rabbitmq rebalance rabbitmq-1", "rabbitmq rebalance rabbitmq-2"],
-        *REDIS,
-        ["patroni pg-2 whole"],
-        ["patroni pg-1 whole"],
-        ["pgbouncer pg-1 whole", "pgbouncer pg-2 whole"],
+def test_leaders_restart_last(platform):
+    platform.passes()
+    assert_order(
+        platform.noted(),
+        "consul:bc consul:a consul:d rabbitmq:ab rebalance:ab redis:c redis:ab patroni:b patroni:a pgbouncer:ab "
+        "kong:ab fabio:ab keepalived:b haproxy:b keepalived:a haproxy:a swarm:bcd swarm:a spread:a "
+        "celery:d autoscaler:bcd autoscaler:a",
     )
-    assert in_turns(platform.noted(), wanted) == wanted
 
 
-def test_one_component(platform):
-    done = platform.run(rolling_restart_component="redis")
-    assert done.returncode == 0, done.stdout + done.stderr
-    assert in_turns(platform.noted(), REDIS) == REDIS
-
-
-def test_it_stops_at_the_first_that_does_not_come_back(platform):
-    done = platform.run(rolling_restart_component="redis", lost="redis-1")
-    assert done.returncode != 0
-    log = platform.noted()
-    assert log[-1] == "redis redis-1"
-    assert "redis redis-3" not in log[log.index("redis redis-1") :]
-    assert "run it again with -e rolling_restart_before=" in done.stdout
-
-
-def test_an_unhealthy_cluster_is_not_touched(platform):
-    done = platform.run(rolling_restart_component="redis", unhealthy="redis-3")
-    assert done.returncode != 0
-    assert platform.noted() == []
-
-
-def test_what_was_started_after_the_moment_is_left_alone(platform):
-    moment = time.time()
-    started = {"redis-server": moment + 5, "patroni": moment + 5}
-    done = platform.run(started, rolling_restart_component="redis", rolling_restart_before=int(moment))
-    assert done.returncode == 0, done.stdout + done.stderr
-    assert platform.noted() == []
-    # Patroni was restarted everywhere, PostgreSQL under it not yet on pg-1, and no pooler.
-    postgresql = {"pg-1": moment - 5, "pg-2": moment + 5}
-    done = platform.run(
-        started,
-        rolling_restart_component="postgresql",
-        rolling_restart_before=int(moment),
-        postgresql_started=postgresql,
-    )
-    assert done.returncode == 0, done.stdout + done.stderr
-    wanted = turns(["patroni pg-1 whole"], ["pgbouncer pg-1 whole", "pgbouncer pg-2 whole"])
-    assert in_turns(platform.noted(), wanted) == wanted
+@pytest.mark.parametrize("playbook", ["rolling_restart", "agents"])
+def test_agents_serve_again_before_the_next_engine_is_restarted(platform, playbook):
+    replicas = {"__swarm_replicas": {"services": {"ai-agent": {"running": 3, "desired": 3}}}}
+    stale = {"__docker_service": {"restart_needed": True}}
+    for role in ("docker", "swarm", "runtime", "registrar", "agent"):
+        platform.write(f"roles/{role}/tasks/main.yml", [{"ansible.builtin.set_fact": stale | replicas}])
+    for role in ("registrar", "agent"):
+        platform.write(f"roles/{role}/tasks/verify.yml", [])
+    platform.write("roles/swarm/tasks/restart.yml", [*platform.step("swarm"), {"ansible.builtin.set_fact": replicas}])
+    platform.write("roles/agent/tasks/healthy.yml", [platform.note("served")])
+    platform.playbook = platform.playbook.with_stem(playbook)
+    platform.passes(rolling_restart_component="swarm")
+    assert platform.noted()[1:8:2] == ["served"] * 4
+    assert platform.noted()[6] == "swarm a"
 
 
 @pytest.mark.parametrize(
-    "wrong",
-    [{"rolling_restart_component": "kafka"}, {"rolling_restart_before": "yesterday"}],
-    ids=["component", "moment"],
+    ("component", "lost", "restarted"), [("redis", "ab", 2), ("load_balancers", "b", 1), ("fabio", "ab", 1)]
 )
-def test_what_is_not_understood_is_refused(platform, wrong):
-    done = platform.run(**wrong)
-    assert done.returncode != 0
-    assert "Nothing was restarted." in done.stdout
-    assert next(iter(wrong.values())) in done.stdout
+def test_the_run_stops_at_the_first_host_that_does_not_come_back(platform, component, lost, restarted):
+    output = platform.fails(rolling_restart_component=component, lost=list(lost))
+    assert "run it again with -e rolling_restart_before=" in output
+    assert len(platform.noted()) == restarted and platform.noted()[-1][-1] in lost
+
+
+@pytest.mark.parametrize(
+    ("component", "order"),
+    [("redis", ""), ("load_balancers", ""), ("postgresql", "patroni:a pgbouncer:ab"), ("workers", "celery:d")],
+)
+def test_a_second_run_restarts_only_what_is_older_than_the_first(platform, component, order):
+    """Patroni is new everywhere, but PostgreSQL only on b. Of several units, the oldest counts."""
+    moment = int(time.time())
+    new = dict.fromkeys(("redis-server", "patroni", "keepalived", "haproxy", "celery-worker@inference"), moment + 5)
+    platform.passes(new, rolling_restart_component=component, rolling_restart_before=moment, started_b=moment + 5)
+    assert_order(platform.noted(), order)
+
+
+@pytest.mark.parametrize("component", ["redis", "gateways", "fabio", "load_balancers", "swarm"])
+def test_an_unhealthy_component_is_not_touched(platform, component):
+    assert "inventory_hostname != unhealthy" in platform.fails(rolling_restart_component=component, unhealthy="b")
+    assert platform.noted() == []
+
+
+@pytest.mark.parametrize(("option", "value"), [("component", "kafka"), ("before", "yesterday")])
+def test_an_invalid_option_is_rejected(platform, option, value):
+    output = platform.fails(**{f"rolling_restart_{option}": value})
+    assert "Nothing was restarted." in output and value in output
     assert platform.noted() == []

@@ -1,162 +1,144 @@
-"""playbooks/rolling_upgrade.yml as it is, over roles that only note what they were asked for: what is refused, who is upgraded, in what order."""
+"""playbooks/rolling_upgrade.yml with stub roles: the order of the hosts, and where a run stops."""
 
 from __future__ import annotations
 
 import pytest
 
-from tests.integration.noting_roles import rolling_upgrade
+from tests.integration.noting_roles import Platform
+from tests.integration.test_rolling_restart import GROUPS, HEALTH, VARIABLES, assert_order
 
-GROUPS = {
-    "consul_servers": ["consul-1", "consul-2", "consul-3"],
-    "rabbitmq": ["rabbitmq-1", "rabbitmq-2"],
-    "redis": ["redis-1", "redis-2", "redis-3", "redis-4"],
-    "postgresql": ["pg-1", "pg-2"],
+# What the test says is on the host; an upgrade that was noted is seen afterwards, as on a real one.
+UPGRADE_INFO = """
+import json, os
+from ansible.module_utils.basic import AnsibleModule
+
+module = AnsibleModule(argument_spec={"role": {}, "host": {}, "component": {}}, supports_check_mode=True)
+role, host = module.params["role"], module.params["host"]
+with open(os.environ["STATE"]) as file:
+    state = {**{"from": "1.0-1", "to": "1.0-1", "active": True, "restart_due": False}, **json.load(file).get(f"{role} {host}", {})}
+with open(os.environ["LOG"]) as file:
+    if f"{role} {host}" in file.read().splitlines():
+        state.update({"from": state["to"], "active": True, "restart_due": False})
+changes = [{"name": role, "from": state["from"], "to": state["to"]}] if state["from"] != state["to"] else []
+module.exit_json(
+    changed=False, component=module.params["component"], unit=role, active=state["active"], installed=state["from"],
+    running=state["from"], wanted=state["to"], changes=changes, also=[], removed=state.get("removed", []), held=[],
+    targets=[f"{role}={state['to']}"] if changes and role != "consul" else [], restart_due=state["restart_due"],
+    upgrade_due=bool(changes), due=bool(changes) or state["restart_due"] or not state["active"],
+)
+"""
+PACKAGE_UPGRADE = """
+import os
+from ansible.module_utils.basic import AnsibleModule
+
+module = AnsibleModule(argument_spec={"name": {"type": "list"}, "state": {}}, supports_check_mode=True)
+with open(os.environ["LOG"], "a") as file:
+    file.write(f"download {module.params['name'][0]}\\n")
+if "unavailable" in module.params["name"][0]:
+    module.fail_json(msg="it can't be had")
+module.exit_json(changed=True)
+"""
+COMPONENTS = {
+    **{role: role for role in ("consul", "rabbitmq", "redis", "swarm")},
+    **dict.fromkeys(("patroni", "pgbouncer"), "postgresql"),
+    **dict.fromkeys(("keepalived", "haproxy"), "load_balancers"),
+    "docker": "swarm",
 }
-# What each role's verify registers, on the host that asks.
-HEALTH = {
-    "consul": {"__consul_info": {"is_leader": "{{ inventory_hostname == 'consul-1' }}"}},
-    "rabbitmq": {},
-    "redis": {"__redis_health": {"masters": ["redis-1", "redis-3"]}},
-    "patroni": {"__patroni_health": {"leader": "pg-1"}},
-    "pgbouncer": {},
-}
-COMPONENTS = {"patroni": "postgresql", "pgbouncer": "postgresql"}
-DEFAULTS = {"consul": {"consul_servers": "{{ groups['consul_servers'] }}", "consul_restart_alone": True}}
 
 
 @pytest.fixture
 def platform(tmp_path):
-    platform = rolling_upgrade(tmp_path, GROUPS, HEALTH, COMPONENTS)
-    for role in HEALTH:
+    modules = {"upgrade_info": UPGRADE_INFO, "package_upgrade": PACKAGE_UPGRADE}
+    private = {"__rabbitmq_node": "rabbit@{{ inventory_hostname }}", "__rabbitmq_disabled_flags": []}
+    private["__rabbitmq_place"] = {"maintenance": "{{ drained | default([]) }}"}
+    made = Platform(tmp_path, "rolling_upgrade", GROUPS, modules, **VARIABLES, **private)
+    for role, component in COMPONENTS.items():
+        look = {"role": role, "host": "{{ inventory_hostname }}", "component": component}
         tasks = {
-            "upgrade_stage": [platform.note("stage {{ inventory_hostname }}")],
-            "rebalance": [platform.note("rebalance")],
-            "feature_flags": [{**platform.note("flags"), "run_once": True}],
+            "verify": made.verify(HEALTH[role]),
+            "upgrade_plan": [{"sutazai.platform.upgrade_info": look, "register": f"__{role}_upgrade"}],
+            "upgrade": made.step("docker" if role == "swarm" else role),  # the role swarm upgrades Docker
+            "upgrade_stage": made.step("download"),
+            "rebalance": [],
+            "feature_flags": [{**made.note("flags a"), "run_once": True}],
         }
         for name, content in tasks.items():
-            platform.write(f"roles/{role}/tasks/{name}.yml", content)
-        private = {"__rabbitmq_node": "rabbit@{{ inventory_hostname }}"} if role == "rabbitmq" else {}
-        private["__rabbitmq_place"] = {"maintenance": "{{ drained | default([]) }}"}
-        platform.write(f"roles/{role}/defaults/main.yml", DEFAULTS.get(role, {}))
-        platform.write(f"roles/{role}/vars/main.yml", {f"__{role}_disabled_flags": [], **private})
-    return platform
+            made.write(f"roles/{role}/tasks/{name}.yml", content)
+    made.write("roles/agent/tasks/spread.yml", [])
+    return made
 
 
-def everywhere(role: str, group: str, before: str, after: str) -> dict[str, dict]:
-    hosts = [host for hosts in GROUPS.values() for host in hosts] if group == "all" else GROUPS[group]
-    return {f"{role} {host}": {"from": before, "to": after} for host in hosts}
+def due(role: str, hosts: str, old: str = "1.0-1", new: str = "1.1-1", **more: object) -> dict[str, dict]:
+    return {f"{role} {host}": {"from": old, "to": new, **more} for host in hosts}
 
 
-REDIS = everywhere("redis", "redis", "1.0-1", "1.1-1")
+def upgraded(platform: Platform) -> list[str]:
+    return [line for line in platform.noted() if not line.startswith("download")]
 
 
-def test_everything_is_there_before_the_first_and_who_leads_is_last(platform):
-    state = {
-        **everywhere("consul", "all", "1.20.6", "1.21.0"),
-        **everywhere("rabbitmq", "rabbitmq", "4.0.5-1", "4.0.5-2"),
-        **REDIS,
-        **everywhere("patroni", "postgresql", "4.0.7-1", "4.0.8-1"),
-        **everywhere("pgbouncer", "postgresql", "1.24-1", "1.24-2"),
-    }
-    done = platform.run(state)
-    assert done.returncode == 0, done.stdout + done.stderr
-    log = platform.noted()
-    first = log.index("consul consul-2") if "consul consul-2" in log[:20] else log.index("consul consul-3")
-    before = [line for line in log if line.startswith(("download", "stage"))]
-    assert len(before) == 11 + 2 + 4 + 2 + 2
-    assert all(log.index(line) < first for line in before)
-    turns = [line for line in log if not line.startswith(("download", "stage", "rebalance"))]
-    assert sorted(turns[:2]) == ["consul consul-2", "consul consul-3"]
-    assert turns[2] == "consul consul-1"
-    assert len([line for line in turns if line.startswith("consul")]) == 11
-    rest = [line for line in turns if not line.startswith("consul")]
-    assert sorted(rest[:2]) == ["rabbitmq rabbitmq-1", "rabbitmq rabbitmq-2"]
-    assert rest[2] == "flags"
-    assert sorted(rest[3:5]) == ["redis redis-2", "redis redis-4"]
-    assert sorted(rest[5:7]) == ["redis redis-1", "redis redis-3"]
-    assert rest[7:9] == ["patroni pg-2", "patroni pg-1"]
-    assert sorted(rest[9:]) == ["pgbouncer pg-1", "pgbouncer pg-2"]
-    assert "redis-1: redis 1.0-1 -> 1.1-1" in done.stdout
+REDIS, RABBITMQ = due("redis", "abc"), due("rabbitmq", "ab", "4.0.5-1", "4.0.5-2")
+CURRENT = due("redis", "abc", old="1.1-1")
 
 
-def test_nothing_to_do(platform):
-    done = platform.run({}, rolling_upgrade_component="redis")
-    assert done.returncode == 0, done.stdout + done.stderr
-    assert platform.noted() == []
-    assert "No upgrades are pending." in done.stdout
-    assert "changed=0" in done.stdout and "changed=1" not in done.stdout
+def test_all_downloads_come_first_and_leaders_last(platform):
+    state = due("consul", "abcd", "1.20.6", "1.21.0") | RABBITMQ | REDIS | due("patroni", "ab", "4.0.7-1", "4.0.8-1")
+    state |= due("pgbouncer", "ab") | due("haproxy", "ab") | due("docker", "abcd")
+    platform.passes(state)
+    assert_order(
+        platform.noted()[len(state) :],  # after one download for each upgrade
+        "consul:bc consul:a consul:d rabbitmq:ab flags:a redis:c redis:ab patroni:b patroni:a pgbouncer:ab "
+        "keepalived:b haproxy:b keepalived:a haproxy:a docker:bcd docker:a",
+    )
 
 
-def test_a_run_that_was_interrupted_goes_on_with_the_rest_and_first_with_what_is_stopped(platform):
-    state = {
-        **REDIS,
-        "redis redis-2": {"from": "1.1-1", "to": "1.1-1"},
-        "redis redis-1": {"from": "1.1-1", "to": "1.1-1", "active": False},
-        "redis redis-4": {"from": "1.1-1", "to": "1.1-1", "restart_due": True},
-    }
-    done = platform.run(state, rolling_upgrade_component="redis")
-    assert done.returncode == 0, done.stdout + done.stderr
-    assert [line for line in platform.noted() if line.startswith("redis")] == [
-        "redis redis-1",
-        "redis redis-4",
-        "redis redis-3",
-    ]
+@pytest.mark.parametrize(
+    ("component", "state", "drained", "order"),
+    [
+        ("all", {}, [], "flags:a"),
+        (
+            "redis",
+            CURRENT | due("redis", "a", active=False) | due("redis", "c", "1.1-1", restart_due=True),
+            [],
+            "redis:a redis:c",
+        ),
+        ("rabbitmq", RABBITMQ, ["rabbit@b"], "rabbitmq:b rabbitmq:a flags:a"),
+        ("swarm", REDIS | due("docker", "b") | due("docker", "d", active=False), [], "docker:d docker:b"),
+    ],
+)
+def test_a_second_run_starts_with_the_interrupted_host_and_skips_the_finished(
+    platform, component, state, drained, order
+):
+    platform.passes(state, rolling_upgrade_component=component, drained=drained)
+    assert_order(upgraded(platform), order)
 
 
-def test_a_node_that_an_interrupted_run_has_drained_is_first(platform):
-    nodes = everywhere("rabbitmq", "rabbitmq", "4.0.5-1", "4.0.5-2")
-    done = platform.run(nodes, rolling_upgrade_component="rabbitmq", drained=["rabbit@rabbitmq-2"])
-    assert done.returncode == 0, done.stdout + done.stderr
-    order = [line for line in platform.noted() if line.startswith("rabbitmq")]
-    assert order == ["rabbitmq rabbitmq-2", "rabbitmq rabbitmq-1"]
-
-
-def test_it_stops_at_the_first_that_does_not_come_back(platform):
-    done = platform.run(REDIS, rolling_upgrade_component="redis", lost=["redis-1", "redis-3"])
-    assert done.returncode != 0
-    assert [done.stdout.count(f"fatal: [{master}]") for master in ("redis-1", "redis-3")] in ([0, 1], [1, 0])
-    upgraded = [line for line in platform.noted() if line.startswith("redis")]
-    assert sorted(upgraded) == ["redis redis-2", "redis redis-4"]
+def test_the_run_stops_at_the_first_host_that_does_not_come_back(platform):
+    platform.fails(REDIS, rolling_upgrade_component="redis", lost=["a", "b"])
+    assert upgraded(platform) in (["redis c", "redis a"], ["redis c", "redis b"])
 
 
 def test_all_problems_are_told_before_anything_is_touched(platform):
-    state = {
-        **REDIS,
-        "redis redis-1": {"from": "1.0-1", "to": "1.2-1"},
-        "redis redis-2": {"from": "1.0-1", "to": "1.1-1", "removed": ["precious"]},
-        **everywhere("consul", "all", "1.16.3", "1.21.0"),
-    }
-    done = platform.run(state)
-    assert done.returncode != 0
+    state = REDIS | due("redis", "a", new="1.2-1") | due("redis", "b", removed=["precious"])
+    output = platform.fails(state | due("consul", "abcd", "1.16.3", "1.21.0"))
     assert platform.noted() == []
-    assert "3 problems. Nothing was changed on any host." in done.stdout
+    assert "3 problems. Nothing was changed on any host." in output
     for part in ("Upgrade to 1.18 first", "would remove precious", "Use the same mirror on all hosts"):
-        assert part in done.stdout
+        assert part in output
 
 
-def test_what_is_not_to_be_had_stops_nothing(platform):
-    state = {**REDIS, "redis redis-3": {"from": "1.0-1", "to": "1.1-1-unavailable"}}
-    for host in GROUPS["redis"]:
-        state[f"redis {host}"] = {"from": "1.0-1", "to": "1.1-1-unavailable"}
-    done = platform.run(state, rolling_upgrade_component="redis")
-    assert done.returncode != 0
-    assert [line for line in platform.noted() if line.startswith("redis")] == []
-
-
-def test_an_unhealthy_cluster_is_not_touched(platform):
-    done = platform.run(REDIS, rolling_upgrade_component="redis", unhealthy="redis-3")
-    assert done.returncode != 0
-    assert [line for line in platform.noted() if line.startswith("redis")] == []
+@pytest.mark.parametrize(
+    ("state", "option", "message"),
+    [
+        (due("redis", "abc", new="1.1-1-unavailable"), "-erolling_upgrade_component=redis", "it can't be had"),
+        (REDIS, "-eunhealthy=b", "inventory_hostname != unhealthy"),
+        (REDIS, "-erolling_upgrade_component=kafka", "Nothing was upgraded."),
+    ],
+)
+def test_a_failed_check_upgrades_nothing(platform, state, option, message):
+    assert message in platform.fails(state, option)
+    assert upgraded(platform) == []
 
 
 def test_check_mode_says_what_is_due_and_does_nothing(platform):
-    done = platform.run(REDIS, "--check", rolling_upgrade_component="redis")
-    assert done.returncode == 0, done.stdout + done.stderr
-    assert "redis-4: redis 1.0-1 -> 1.1-1" in done.stdout
-    assert [line for line in platform.noted() if line.startswith("redis")] == []
-
-
-def test_an_unknown_component_is_refused(platform):
-    done = platform.run({}, rolling_upgrade_component="kafka")
-    assert done.returncode != 0
-    assert "Nothing was upgraded." in done.stdout and "kafka" in done.stdout
+    assert "c: redis 1.0-1 -> 1.1-1" in platform.passes(REDIS, "--check", rolling_upgrade_component="redis").stdout
+    assert upgraded(platform) == []

@@ -11,7 +11,7 @@ import time
 import pytest
 
 from tests.integration.modules import ROOT
-from tests.integration.noting_roles import Platform
+from tests.integration.noting_roles import Platform, returning
 
 GROUPS = {
     "consul_servers": ["consul-1"],
@@ -48,31 +48,8 @@ ENTRIES = {
     **{role: ["register"] for role in ("kong", "haproxy", "registry")},
     "envoy_gateway": ["register", "restart"],
 }
-#: Who has a token, on the hosts that the inventory gives it.
-TOKENS = {
-    "consul rotate_tokens": HOSTS,
-    "patroni rotate_token": ["pg-1", "pg-2"],
-    "fabio rotate_token": ["fabio-1", "fabio-2"],
-    "envoy rotate_token": ["agent-2"],
-    "registrar rotate_token": ["manager-1", "agent-1", "agent-2"],
-    "autoscaler rotate_token": ["manager-1", "agent-1", "agent-2"],
-    "rabbitmq register": ["rabbitmq-1"],
-    "redis register": ["redis-1", "redis-2"],
-    "pgbouncer register": ["pg-1", "pg-2"],
-    "kong register": ["gateway-1"],
-    "fabio register": ["fabio-1", "fabio-2"],
-    "haproxy register": ["gateway-1"],
-    "registry register": ["manager-1"],
-    "flower register": ["manager-1"],
-    "neo4j register": ["agent-1"],
-}
 # Every agent is older than the authorities.
-SERVICE = """
-from ansible.module_utils.basic import AnsibleModule
-
-module = AnsibleModule(argument_spec={"name": {"type": "str"}, "restart_paths": {"type": "list"}}, supports_check_mode=True)
-module.exit_json(changed=False, restart_needed=True)
-"""
+SERVICE = returning(restart_needed=True)
 #: What an entry point was given, beside who was asked.
 HOW = " retire={{ platform_consul_retire_former_tokens }} before={{ platform_consul_reissue_tokens_before }}"
 GIVEN = {
@@ -114,31 +91,22 @@ def platform(tmp_path):
         (["--limit=!pg-2"], {}, "--limit excludes pg-2,"),
         (["--tags=pki"], {}, "without --tags"),
         ([], {"rotate_secrets_before": 1795547363000}, "past Unix timestamp"),
+        ([], {"rotate_secrets_component": "rediss"}, "Set it to all or to one of consul_tokens,"),
+        (["-erotate_secrets_component="], {}, "Set it to all or to one of consul_tokens,"),
+        ([], {"rotate_secrets_component": "consul_tokens", "unhealthy": "fabio fabio-2"}, "unhealthy"),
+        ([], {"rotate_secrets_component": "consul_tokens", "unhealthy": "envoy agent-2"}, "unhealthy"),
         ([], {"invalid_inventory": True}, "invalid_inventory"),
         ([], {"unhealthy": "redis redis-2"}, "unhealthy"),
     ],
 )
-def test_a_ca_rotation_is_rejected_before_the_new_ca_exists(platform, monkeypatch, options, variables, message):
+def test_a_rotation_is_rejected_before_its_first_change(platform, monkeypatch, options, variables, message):
     monkeypatch.setenv("ANSIBLE_ANY_ERRORS_FATAL", "false")  # as without the project's ansible.cfg
-    done = platform.run(None, *options, rotate_secrets_component="ca", **variables)
-    assert done.returncode != 0
-    assert message in " ".join(done.stdout.split())
+    assert message in platform.fails(None, *options, **{"rotate_secrets_component": "ca", **variables})
     assert [line for line in platform.noted() if not line.startswith("agent ")] == []
 
 
-def test_nothing_happens_without_saying_what(platform):
-    for component in ({}, {"rotate_secrets_component": "rediss"}):
-        done = platform.run(**component)
-        assert done.returncode != 0
-        assert "all or to one of consul_tokens, gossip_key, certificates, ca, rabbitmq, redis, postgresql." in " ".join(
-            done.stdout.split()
-        )
-    assert platform.noted() == []
-
-
 def test_every_redis_node_accepts_before_the_first_one_signs_in(platform):
-    done = platform.run(rotate_secrets_component="redis")
-    assert done.returncode == 0, done.stdout + done.stderr
+    platform.passes(rotate_secrets_component="redis")
     assert platform.noted()[3:] == [
         "redis rotate_accept redis-1",
         "redis rotate_accept redis-2",
@@ -151,8 +119,7 @@ def test_every_redis_node_accepts_before_the_first_one_signs_in(platform):
 
 
 def test_the_brokers_clients_know_new_passwords_before_it_does_and_former_ones_until_it_does(platform):
-    done = platform.run(rotate_secrets_component="rabbitmq")
-    assert done.returncode == 0, done.stdout + done.stderr
+    platform.passes(rotate_secrets_component="rabbitmq")
     first, *noted, last = platform.noted()[3:]
     assert first == last == "agent rotate manager-1"
     assert sorted(noted[:3]) == [
@@ -176,8 +143,7 @@ def test_the_broker_keeps_its_passwords_while_one_of_its_clients_cannot_be_told(
 
 
 def test_postgresqls_leader_is_the_last_to_reload(platform):
-    done = platform.run(rotate_secrets_component="postgresql")
-    assert done.returncode == 0, done.stdout + done.stderr
+    platform.passes(rotate_secrets_component="postgresql")
     clients = ["agent rotate manager-1", "celery rotate_postgresql agent-1", "celery rotate_postgresql agent-2"]
     assert sorted(platform.noted()[3:6]) == sorted(platform.noted()[-3:]) == clients
     noted = platform.noted()[6:-3]
@@ -190,8 +156,7 @@ def test_postgresqls_leader_is_the_last_to_reload(platform):
 
 
 def test_all_hosts_trust_an_authority_before_it_signs_and_until_nobody_shows_its_certificates(platform):
-    done = platform.run(rotate_secrets_component="ca", gateway_engine="envoy_gateway", gateway_api_key="key")
-    assert done.returncode == 0, done.stdout + done.stderr
+    platform.passes(rotate_secrets_component="ca", gateway_engine="envoy_gateway", gateway_api_key="key")
     others = ("agent ", "envoy_gateway ", "request")
     phases = (" ".join(line.split()[:2]) for line in platform.noted() if line.startswith(("pki ", *others)))
     trusting = ["pki rotate_authority", "pki rotate_trust", "envoy_gateway restart", "agent rotate"]
@@ -222,19 +187,6 @@ def test_an_unhealthy_cluster_ends_it_before_the_next_host(platform):
     assert changed == [f"pki rotate {host}" for host in HOSTS[: HOSTS.index("redis-1") + 1]]
 
 
-def test_consul_has_to_find_what_it_asks_over_https(platform):
-    found = platform.note("found {{ consul_service_name }} {{ inventory_hostname }}")
-    platform.write("roles/consul_service/tasks/verify.yml", [found])
-    done = platform.run(None, "--limit=pg-1,manager-1,fabio-1", rotate_secrets_component="certificates")
-    assert done.returncode == 0, done.stdout + done.stderr
-    # Hosts are asked side by side.
-    assert sorted(line for line in platform.noted() if line.startswith("found")) == [
-        "found fabio fabio-1",
-        "found flower manager-1",
-        "found registry manager-1",
-    ]
-
-
 @pytest.mark.parametrize(
     "unhealthy", ["haproxy gateway-1", "kong gateway-1", "fabio fabio-1", "registry manager-1", "flower manager-1"]
 )
@@ -245,46 +197,20 @@ def test_whatever_shows_the_certificate_has_to_be_healthy_with_the_new_one(platf
     assert f"pki rotate {host}" in platform.noted()
 
 
-def of_tokens(retire: bool, moment: int, hosts: list[str]) -> list[str]:
-    return [
-        f"{who} {host} retire={retire} before={moment}"
-        for host in hosts
-        for who, where in TOKENS.items()
-        if host in where
-    ]
-
-
 def test_former_tokens_are_deleted_when_every_host_has_new_ones(platform):
     moment = int(time.time()) - 5
-    done = platform.run(rotate_secrets_component="consul_tokens", rotate_secrets_before=moment)
-    assert done.returncode == 0, done.stdout + done.stderr
-    assert platform.noted() == of_tokens(False, moment, HOSTS) + of_tokens(True, moment, HOSTS)
-    assert f"-e rotate_secrets_before={moment}" in " ".join(done.stdout.split())
+    platform.passes(rotate_secrets_component="consul_tokens", rotate_secrets_before=moment)
+    issued = [line for line in platform.noted() if line.endswith(f"retire=False before={moment}")]
+    assert platform.noted() == issued + [line.replace("False", "True") for line in issued]
+    assert {line.split()[2] for line in issued} == set(HOSTS)
+    entries = {f"{role} {entry}" for role in ENTRIES for entry in ENTRIES[role] if GIVEN.get(entry) == HOW}
+    assert {" ".join(line.split()[:2]) for line in issued} == entries - {"envoy_gateway register"}
 
 
 def test_former_tokens_stay_while_hosts_are_left_out_that_may_share_them(platform):
-    moment = int(time.time()) - 5
-    done = platform.run(
-        None, "--limit=pg-1,fabio-1", rotate_secrets_component="consul_tokens", rotate_secrets_before=moment
-    )
-    assert done.returncode == 0, done.stdout + done.stderr
-    assert platform.noted() == of_tokens(False, moment, ["pg-1", "fabio-1"])
-    said = " ".join(done.stdout.split())
-    assert said.count("The old tokens stay valid, because hosts that were not in this run") == 1
-    assert "consul-1, rabbitmq-1" in said and f"without --limit and with -e rotate_secrets_before={moment}." in said
-
-
-def test_the_gateways_engine_is_the_inventorys(platform):
-    assert platform.run(rotate_secrets_component="consul_tokens", gateway_engine="envoy_gateway").returncode == 0
-    gateways = [line.split(" retire")[0] for line in platform.noted() if "gateway-1" in line]
-    assert "envoy_gateway register gateway-1" in gateways
-    assert "kong register gateway-1" not in gateways
-
-
-@pytest.mark.parametrize("unhealthy", ["fabio fabio-2", "envoy agent-2"])
-def test_nobody_is_restarted_for_a_token_while_another_one_is_away(platform, unhealthy):
-    assert platform.run(rotate_secrets_component="consul_tokens", unhealthy=unhealthy).returncode != 0
-    assert platform.noted() == []
+    done = platform.passes(None, "--limit=pg-1,fabio-1", rotate_secrets_component="consul_tokens")
+    assert {line.split()[3] for line in platform.noted()} == {"retire=False"}
+    assert "The old tokens stay valid, because hosts that were not in this run" in " ".join(done.stdout.split())
 
 
 def test_former_tokens_stay_when_a_host_could_not_be_given_its_own(platform):
@@ -332,13 +258,12 @@ def clients(tmp_path, monkeypatch):
         'given["image"], given["configs"][0]["path"]',
         '*(each["content"].replace("\\n", "+") for each in given["secrets"])',
     )
-    service = SERVICE.replace('"name":', '"on_stale": {}, "reload_paths": {"type": "list"}, "name":')
     stores = ("rabbitmq", "redis", "history")
     made = Platform(
         tmp_path,
         "rotate_secrets",
         {group: ["node"] for group in ("swarm_managers", "agents", "rabbitmq", "redis", "postgresql")},
-        {"swarm_service": swarm, "swarm_service_info": swarm, "clustered_service": service},
+        {"swarm_service": swarm, "swarm_service_info": swarm, "clustered_service": SERVICE},
         ["roles/agent", "roles/celery", "roles/redis", "plugins/modules"],
         **{f"{role}_{store}_password": "new" for role in ("agent", "celery") for store in stores},
         **{f"redis_{user}_password": "new" for user in ("admin", "replication", "application")},

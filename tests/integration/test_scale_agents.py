@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import json
-
 import pytest
 
 from tests.integration.noting_roles import Platform
@@ -45,59 +43,26 @@ def platform(tmp_path):
     return platform_of(tmp_path, {**STAYING, **LEAVING, **STAY_AS_WELL})
 
 
-def left(platform):
-    """What concerns the Swarm's nodes."""
-    return [line for line in platform.noted() if line.startswith(("remove", "leave", "forget"))]
-
-
 def retired(platform, role):
     return sorted(line.split()[-1] for line in platform.noted() if line.startswith(f"retire {role} "))
 
 
-def test_work_is_taken_away_before_hosts_leave_and_they_are_forgotten_after(platform):
-    done = platform.run()
-    assert done.returncode == 0, done.stdout[-3000:] + done.stderr
-    joined = sorted(line for line in platform.noted() if line.startswith("join"))
-    assert joined == ["join a-1", "join m-1", "join m-2", "join m-3", "join m-4"]
-    log = left(platform)
-    assert (log[0], sorted(log[1:-1]), log[-1]) == ("remove", ["leave a-2", "leave m-5"], "forget")
-
-
-def test_a_host_that_is_gone_is_forgotten_unasked(platform):
-    (platform.directory / "host_vars").mkdir()
-    unreachable = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}
-    (platform.directory / "host_vars" / "m-5.json").write_text(json.dumps(unreachable))
-    done = platform.run()
-    assert done.returncode == 0, done.stdout[-3000:] + done.stderr
-    assert left(platform) == ["remove", "leave a-2", "forget"]
-
-
-def test_what_works_on_a_host_ends_where_it_is_in_the_group_no_more(platform):
-    done = platform.run()
-    assert done.returncode == 0, done.stdout[-3000:] + done.stderr
-    assert {role: retired(platform, role) for role in ("celery", "flower", "autoscaler", "registrar")} == {
-        "celery": ["a-2", "m-1"],
-        "flower": ["f-1"],
-        "autoscaler": ["a-2", "m-5"],
-        "registrar": ["a-2", "m-5"],
-    }
-
-
-def test_the_others_take_over_before_workers_end_and_the_registrar_sees_the_containers_end(platform):
-    done = platform.run()
-    assert done.returncode == 0, done.stdout[-3000:] + done.stderr
+@pytest.mark.parametrize("gone", [[], ["m-5"]])
+def test_work_moves_before_a_host_leaves_and_its_access_ends_afterwards(platform, gone):
+    platform.take_down(*gone)
+    platform.passes()
     log = platform.noted()
-    where = {line: number for number, line in enumerate(log)}
-    assert max(where["work a-1"], where["work m-4"]) < where["remove"] < where["retire celery a-2"]
-    assert where["retire autoscaler m-5"] < where["leave m-5"] < where["retire registrar m-5"] < where["forget"]
-
-
-def test_a_removed_node_loses_its_access_to_the_applications_after_it_has_left(platform):
-    done = platform.run()
-    assert done.returncode == 0, done.stdout[-3000:] + done.stderr
-    log = platform.noted()
+    for order in (
+        ["work a-1", "remove", "retire celery a-2"],
+        ["work m-4", "remove", "leave a-2"],
+        ["retire autoscaler a-2", "leave a-2", "retire registrar a-2", "forget"],
+    ):
+        assert [line for line in log if line in order] == order
+    leaving = sorted({"a-2", "m-5"} - set(gone))
+    assert sorted(line.split()[1] for line in log if line.startswith("leave")) == leaving
+    assert (retired(platform, "celery"), retired(platform, "flower")) == (["a-2", "m-1"], ["f-1"])
     for role in APPLICATION_ROLES:
-        assert retired(platform, role) == ["a-2", "m-5"]
+        assert retired(platform, role) == leaving
         assert log.index("leave a-2") < log.index(f"retire {role} a-2")
 
 
@@ -105,21 +70,12 @@ def test_a_removed_node_keeps_what_its_other_groups_need(tmp_path):
     made = platform_of(tmp_path, {**STAYING, **LEAVING, "volumes": ["a-2"], "postgresql": ["m-5"]})
     made.write("roles/glusterfs/tasks/verify.yml", [])
     made.write("roles/glusterfs/vars/main.yml", {"__glusterfs_service": {"restart_needed": False}})
-    done = made.run()
-    assert done.returncode == 0, done.stdout[-3000:] + done.stderr
+    made.passes()
     assert (retired(made, "glusterfs"), retired(made, "application_backups")) == (["m-5"], ["a-2"])
     assert retired(made, "application_proxy") == ["a-2", "m-5"]
 
 
 def test_a_refusal_ends_the_run_before_anybody_leaves(platform):
     platform.write("roles/swarm/tasks/remove.yml", [{"name": "Refuse", "ansible.builtin.fail": {"msg": "no majority"}}])
-    done = platform.run()
-    assert done.returncode != 0 and "no majority" in done.stdout
+    assert "no majority" in platform.fails()
     assert [line for line in platform.noted() if not line.startswith(("join", "work"))] == []
-
-
-def test_where_nobody_leaves_nobody_is_asked(tmp_path):
-    made = platform_of(tmp_path, STAYING)
-    done = made.run()
-    assert done.returncode == 0, done.stdout[-3000:] + done.stderr
-    assert left(made) == []

@@ -8,14 +8,7 @@ import pytest
 import yaml
 
 from tests.integration.modules import ROOT
-from tests.integration.noting_roles import Platform
-
-VERIFY = """
-from ansible.module_utils.basic import AnsibleModule
-
-options = ("stanza", "set", "config", "repository_copy", "accept_unverified")
-AnsibleModule({name: {"type": "raw"} for name in options}).fail_json(msg="The backup is damaged.")
-"""
+from tests.integration.noting_roles import Platform, returning
 
 
 @pytest.fixture
@@ -67,7 +60,8 @@ def test_a_restore_skips_the_verification_only_with_consent(tmp_path, down, stat
         ),
     }
     groups = {"postgresql": ["a", "b"], "backup": ["other"]}
-    platform = Platform(tmp_path, "test", groups, {"pgbackrest_verify": VERIFY}, **variables)
+    modules = {"pgbackrest_verify": returning(failed=True, msg="The backup is damaged.")}
+    platform = Platform(tmp_path, "test", groups, modules, **variables)
     tasks = yaml.safe_load((ROOT / "roles/pgbackrest/tasks/restore.yml").read_text())
     platform.write("playbooks/verify.yml", [task for task in tasks if "block" in task])
     check = {"hosts": "postgresql", "tasks": [{"include_tasks": "verify.yml", "when": "inventory_hostname == 'a'"}]}
