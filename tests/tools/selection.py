@@ -76,7 +76,6 @@ TABLE = (
         """
         application_postgresql:units_are_valid artifact:zstandard chroma_restore failure_bundle
         new_inventory odd_passwords:pgbackrest_encrypts preflight_messages *_role:systemd_takes
-        celery_role:first_hosts_write
         """,
     ),
     (

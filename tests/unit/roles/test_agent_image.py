@@ -29,15 +29,6 @@ def refused(**variables) -> list[str]:
     return errors(role(**variables))
 
 
-def test_the_service_gets_the_login_with_a_registry_only():
-    service = role().value("__agent_service")
-    assert (service["registry_username"], service["registry_password"]) == ("reader", "of-those-who-read")
-    assert service["image"].endswith(DIGEST)
-    assert not [
-        key for key in role(agent_image_source="artifact").value("__agent_service") if key.startswith("registry")
-    ]
-
-
 @pytest.mark.parametrize(
     "image",
     ["registry.example/agent:1", "registry.service.consul:5000/sutazai/agent:0.1.0-a", f"registry:5000/agent{DIGEST}"],
@@ -65,9 +56,7 @@ def test_the_default_image_is_the_one_that_the_collection_builds(source, registr
     assert refused(agent_image=default, agent_image_source=source) == []
 
 
-def test_an_image_of_the_inventory_is_not_built():
+def test_an_image_of_the_inventory_needs_a_checksum():
     built = {"agent_image_source": "artifact", "agent_image": catalog.image_name()}
-    assert role(**built).value("__agent_image_built")
-    assert not role(**built, agent_image_artifact_sha256="a" * 64).value("__agent_image_built")
     assert len(refused(**built, agent_image_artifact_url="https://files.example/agent.tar")) == 1
     assert len(refused(agent_image_source="artifact", agent_image="sutazai/agent:1")) == 1

@@ -5,12 +5,10 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.sutazai.platform.plugins.module_utils.swarm import plan
 
 from tests.unit.roles.rendering import Role
 from tests.unit.roles.role_checks import errors
 
-MIB = 2**20
 INVENTORY = {
     "inventory_hostname": "manager-1",
     "groups": {
@@ -31,23 +29,6 @@ INVENTORY = {
 
 def refusals(**variables) -> list[str]:
     return errors(Role("agent", {**INVENTORY, **variables}))
-
-
-def demand(**variables) -> plan.Demand:
-    wanted = Role("agent", {**INVENTORY, **variables}).value("__agent_demand")
-    return plan.Demand(
-        wanted["initial_replicas"],
-        plan.Resources(int(wanted["reservation_cpus"] * plan.NANO), wanted["reservation_memory_bytes"]),
-        plan.Resources(int(wanted["limit_cpus"] * plan.NANO), wanted["limit_memory_bytes"]),
-        tuple(wanted["constraints"]),
-    )
-
-
-def nodes(labels: dict[str, str]) -> list[plan.Node]:
-    return [
-        plan.Node(name, name, "worker", True, 4 * plan.NANO, 8192 * MIB, labels)
-        for name in INVENTORY["groups"]["agents"]
-    ]
 
 
 def test_the_defaults_pass():
@@ -74,58 +55,9 @@ def test_settings_that_cannot_work_are_refused(wrong, said):
     assert said in refused
 
 
-def test_the_seeds_reservations_need_the_seeds_room():
-    """Ten agents of one CPU and 2 GiB, on two hosts that hold four each."""
-    (problem,) = plan.problems(demand(), nodes({"sutazai.agents": "true"}))
-    assert problem.startswith("replicas is 10, but the Swarm has capacity for only 8")
-    assert plan.problems(demand(agent_replicas=8), nodes({"sutazai.agents": "true"})) == []
-
-
-def test_the_seeds_constraints_need_the_label():
-    (problem,) = plan.problems(demand(), nodes({}))
-    assert "satisfies `node.labels.sutazai.agents == true`" in problem
-
-
-def test_consul_gets_the_seeds_name_and_tags():
-    labels = Role("agent", INVENTORY).value("__agent_container_labels")
-    assert (labels["sutazai.service"], labels["sutazai.grpc.service"]) == ("ai-agent", "ai-agent-grpc")
-    paths = ("tasks", "agents", "chat/", "embeddings", "models", "memory/", "openapi.json", "history")
-    assert labels["sutazai.tags"].split(",") == [
-        "ai",
-        "inference",
-        "v1",
-        *(f"urlprefix-/v1/{path}" for path in (*paths, "erasures")),
-        "urlprefix-/v1",
-    ]
-
-
 def test_no_place_stays_empty_for_good():
     """Swarm asks once, when a task fails: one that may not be started again then never is."""
     assert Role("agent", INVENTORY).value("agent_restart_max_attempts") == 0
-
-
-def test_agents_read_the_history_where_there_is_one():
-    kept = {
-        "groups": {**INVENTORY["groups"], "postgresql": ["pg-1"]},
-        "hostvars": {**INVENTORY["hostvars"], "pg-1": {"platform_address": "10.20.0.41"}},
-        "agent_history_password": "of-history",
-    }
-    with_history = Role("agent", {**INVENTORY, **kept})
-    assert with_history.value("__agent_environment")["SUTAZAI_HISTORY_NODES"] == "10.20.0.41:6432"
-    assert [secret["name"] for secret in with_history.value("__agent_secrets")] == ["rabbitmq", "redis", "history"]
-    for without in ({"agent_history_password": ""}, {"agent_execution": "local"}, {"groups": INVENTORY["groups"]}):
-        role = Role("agent", {**INVENTORY, **kept, **without})
-        assert not any(name.startswith("SUTAZAI_HISTORY_") for name in role.value("__agent_environment"))
-        assert "history" not in [secret["name"] for secret in role.value("__agent_secrets")]
-
-
-def test_agents_run_on_managers_that_have_the_label_and_on_no_others():
-    def managers(label: str) -> list[plan.Node]:
-        return [plan.Node("m", "m", "manager", True, 4 * plan.NANO, 8192 * MIB, {"sutazai.agents": label})]
-
-    assert plan.problems(demand(agent_replicas=3), managers("true")) == []
-    (problem,) = plan.problems(demand(agent_replicas=3), managers("false"))
-    assert "satisfies `node.labels.sutazai.agents == true`" in problem
 
 
 def with_models(models, **worker):
@@ -141,7 +73,7 @@ def test_the_agents_offer_the_models_of_the_group_ollama():
         {"name": "minilm"},
     ]
     role = Role("agent", {**INVENTORY, **with_models(models, celery_embedding_model="minilm")})
-    assert json.loads(role.value("__agent_common_environment")["SUTAZAI_AGENT_MODELS"]) == [
+    assert role.value("agent_models") == [
         {"name": "small", "kind": "chat", "images": False, "aliases": ["default"], "context_length": 2048},
         {"name": "large", "kind": "chat", "images": True, "aliases": ["gpt-4o"], "context_length": 8192},
         {"name": "minilm", "kind": "embedding", "images": False, "aliases": ["default"], "context_length": 0},

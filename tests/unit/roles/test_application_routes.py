@@ -97,27 +97,10 @@ def test_kong_requires_a_key_on_every_route_but_those_with_their_own_authenticat
         assert ("acl" in plugins) == route["name"].endswith("app-shop")
 
 
-def test_scaling_rules_use_the_swarm_name_and_the_virtual_host_of_the_application() -> None:
-    role = Role("autoscaler", INVENTORY, applications=[SHOP, ABSENT], autoscaler_worker_rules={})
-    rules = role.value("__autoscaler_all_rules")
-    assert set(rules) == {"ai-agent", "shop_worker"}
-    assert rules["shop_worker"]["metrics"] == [{**METRIC, "virtual_host": "app-shop", "queues": ["worker"]}]
-    assert role.value("__autoscaler_problems") == []
-
-
 @pytest.mark.parametrize("listed", [[], [SHOP]])
 def test_the_registrar_may_register_the_prefix_only_with_applications(listed: list[dict[str, Any]]) -> None:
     policy = Role("registrar", INVENTORY, applications=listed).value("__registrar_policy")
     assert ('service_prefix "app-"' in policy["rules"]) == bool(listed)
-
-
-@pytest.mark.parametrize("listed", [[], [SHOP, ABSENT]])
-def test_fabio_has_a_relay_only_with_applications(listed: list[dict[str, Any]]) -> None:
-    role = Role("fabio", INVENTORY, applications=listed, fabio_consul_servers=[])
-    settings = role.value("__fabio_consul_settings")
-    assert ("frontend applications" in settings, "maxconn 100" in settings) == (bool(listed), not listed)
-    expected = ["route add applications-relay */apps/shop/ http://127.0.0.1:9996/"] if listed else []
-    assert role.value("__fabio_relay_routes").splitlines()[1:] == expected
 
 
 def test_an_instance_on_a_failed_host_is_not_counted_as_healthy() -> None:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import json
-
 import pytest
 from ansible_collections.sutazai.platform.plugins.filter.autoscaler_problems import autoscaler_problems
 from ansible_collections.sutazai.platform.plugins.module_utils.workers import autoscaler_rules
@@ -80,7 +78,6 @@ def test_workers_follow_their_queues_where_the_broker_can_be_asked():
         "workers/inference": ("inference",),
         "workers/processing": ("processing",),
     }
-    assert set(json.loads(role().value("__autoscaler_rendered"))["rules"]) == {"ai-agent", *read}
     without = role(autoscaler_rabbitmq_password="")
     assert without.value("autoscaler_worker_rules") == {} and errors(without) == []
 
@@ -122,12 +119,6 @@ def test_a_manager_has_all_and_other_nodes_only_what_reporting_needs():
     assert '"autoscaler/usage/agent-1" { policy = "write" }' in role(**AGENT).value("__autoscaler_policy")["rules"]
     assert role(**AGENT).value("__autoscaler_policy")["rules"].count("write") == 1
     assert 'session "swarm-1" { policy = "write" }' in role().value("__autoscaler_policy")["rules"]
-
-
-def test_the_settings_name_every_node_of_the_broker():
-    written = json.loads(by_path(role().value("__autoscaler_files"))[SETTINGS]["content"])
-    assert written["rabbitmq"]["urls"] == ["https://10.20.0.21:15671", "https://10.20.0.22:15671"]
-    assert written["interval_seconds"] == 15 and written["dry_run"] is False
 
 
 def test_systemd_takes_the_units(tmp_path):

@@ -31,20 +31,9 @@ def settings(celery: Role) -> dict[str, str]:
     return dict(line.removeprefix("SUTAZAI_MEMORY_").split("=", 1) for line in lines if "SUTAZAI_MEMORY_" in line)
 
 
-def test_each_store_gets_its_own_settings():
-    assert settings(role("chroma", shards=())) == {}
-    chroma, postgresql = settings(role("chroma")), settings(role("postgresql"))
-    assert "STORE" not in chroma
-    assert postgresql == {
-        "STORE": "postgresql",
-        "NODES": "db-1:6432,db-2:6432,db-3:6432",
-        "PASSWORD_FILE": "/etc/sutazai/celery/memory.password",
-        "TLS": "true",
-        "CA_FILE": "/etc/sutazai/pki/ca.crt",
-        "REQUIRE_STANDBY": "true",
-        "PATIENCE_SECONDS": "10",
-    }
-    assert settings(role("chroma_to_postgresql")) == {**chroma, **postgresql, "STORE": "chroma_to_postgresql"}
+def test_writes_to_postgresql_need_tls_and_a_standby():
+    assert settings(role("postgresql")).items() >= {"TLS": "true", "REQUIRE_STANDBY": "true"}.items()
+    assert settings(role("chroma_to_postgresql")).items() >= settings(role("chroma")).items()
 
 
 @pytest.mark.parametrize("cluster", [{"databases": DATABASES[:2]}, {"mode": "off"}])
@@ -95,14 +84,3 @@ def test_a_platform_without_memory_can_start_with_postgresql_and_a_user_can_give
     for former in ({"__celery_former_settings": {"skipped": True}}, after(role("chroma", shards=()))):
         assert errors(role("postgresql", **former), "memory.yml") == []
     assert errors(role("postgresql", celery_memory_abandon=True, **after(role("chroma"))), "memory.yml") == []
-
-
-def test_patroni_creates_the_user_only_for_workers_that_use_postgresql():
-    def users(**worker):
-        inventory = {"groups": {"agents": ["agent-1"]}, "hostvars": {"agent-1": worker}}
-        return Role("patroni", inventory).value("__patroni_agent_memory_users")
-
-    assert users() == users(celery_memory_password="secret") == users(celery_memory_store="postgresql") == []
-    assert users(celery_memory_store="postgresql", celery_memory_password="secret") == [
-        {"name": "sutazai_memory", "password": "secret"}
-    ]

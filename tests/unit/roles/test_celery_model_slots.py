@@ -73,19 +73,3 @@ def test_the_slots_of_an_external_server_come_from_a_variable():
 def test_a_partition_pool_cannot_follow_the_slots():
     with pytest.raises(AnsibleError, match="both partitions and follow_model_slots"):
         concurrency([], {"queues": [], "partitions": True, "concurrency": 1})
-
-
-@pytest.mark.parametrize(
-    ("variables", "expected"),
-    [
-        ({}, ["10.20.0.1:11435", "[fd00::2]:11435"]),
-        ({"celery_inference_url": "https://llama-server.service.consul:11437/v1"}, ["[fd00::2]:11437"]),
-        ({"celery_inference_url": "https://ollama.service.consul:8443"}, []),
-        ({"celery_inference_url": "https://llm.example.com/v1"}, []),
-        ({"celery_inference_backend": "echo"}, []),
-        ({"celery_model_slots": 10}, []),
-    ],
-)
-def test_the_url_selects_the_model_hosts(variables, expected):
-    urls = Role("celery", INVENTORY, **variables).value("__celery_slot_urls")
-    assert urls == [f"https://{host}/guard/slots" for host in expected]

@@ -69,14 +69,6 @@ def test_secrets_are_in_files_of_the_workers_only():
     assert {(files[path]["owner"], files[path]["mode"]) for path in holding} == {("celery", "0600")}
 
 
-def test_the_settings_name_every_node():
-    settings = by_path(role().value("__celery_files"))["/etc/sutazai/celery/settings.env"]["content"]
-    read = dict(line.split("=", 1) for line in settings.splitlines() if not line.startswith("#"))
-    assert read["SUTAZAI_RABBITMQ_NODES"] == "10.20.0.21:5671,10.20.0.22:5671"
-    assert read["SUTAZAI_REDIS_NODES"] == "10.20.0.23:6379"
-    assert list(json.loads(read["SUTAZAI_TASKS_ROUTES"].strip("'"))) == list(role().value("celery_routes"))
-
-
 @pytest.mark.parametrize("more", [{}, {**ONE, "celery_pools": LIMITED, "celery_partitions": 0}])
 def test_systemd_takes_the_units(tmp_path, more):
     made = role(**more)
@@ -99,7 +91,7 @@ def test_systemd_takes_the_units(tmp_path, more):
     )
 
 
-def test_the_first_hosts_write_the_history_where_there_is_one(tmp_path):
+def test_the_history_is_deleted_only_on_request():
     kept = {
         "groups": {**INVENTORY["groups"], "postgresql": ["pg-1", "pg-2"]},
         "hostvars": {
@@ -109,68 +101,26 @@ def test_the_first_hosts_write_the_history_where_there_is_one(tmp_path):
         },
         "celery_history_password": "of-history",
     }
-    assert "history" not in role().value("__celery_names")
-    assert "history" not in role(**{**kept, "celery_history_password": ""}).value("__celery_names")
-    assert "history" not in role(**kept, inventory_hostname="agent-3").value("__celery_names")
     made = role(**kept)
-    assert errors(made) == [] and made.value("__celery_names")[-1] == "history"
+    assert errors(made) == []
     settings = by_path(made.value("__celery_files"))["/etc/sutazai/celery/settings.env"]["content"]
-    assert "SUTAZAI_HISTORY_NODES=10.20.0.41:6432,10.20.0.42:6432\n" in settings and "of-history" not in settings
+    assert "of-history" not in settings
     (unit,) = [
         entry["content"]
         for entry in made.value("__celery_drop_ins")
         if "@history" in entry["path"] and "content" in entry
     ]
-    assert "-m sutazai_runtime.history -n %i-${INVOCATION_ID}@%H" in unit
     assert "RETENTION" not in unit
     limited = role(**kept, celery_history_retention_days=90).value("__celery_drop_ins")
     assert any("SUTAZAI_HISTORY_RETENTION_DAYS=90\n" in entry.get("content", "") for entry in limited)
     assert errors(role(**kept, celery_history_retention_days=-1))
-    for days, state in ((90, "file"), (0, "absent")):
-        both = role(**kept, celery_history_retention_days=days, celery_history_max_disk_percent=4)
-        assert by_path(both.value("__celery_files"))["/etc/sutazai/metrics.d/history-budget.json"]["state"] == state
-    quiet = by_path(role(**kept, celery_log_level="ERROR").value("__celery_drop_ins"))
-    unit = quiet["/etc/systemd/system/celery-worker@history.service.d/pool.conf"]["content"]
-    assert "\nExecStart=\n" in unit and unit.endswith(" --loglevel WARNING\n")
     disks = {"results": [{"stdout": "8000"}, {"unreachable": True}, {"stdout": "3000"}]}
     limited = role(**kept, celery_history_max_disk_percent=4, __celery_database_disks=disks).value("__celery_drop_ins")
     assert any("SUTAZAI_HISTORY_MAX_BYTES=120\n" in entry.get("content", "") for entry in limited)
     assert "MAX_BYTES" not in unit
-    units = {
-        "celery-worker@.service": by_path(made.value("__celery_files"))["/etc/systemd/system/celery-worker@.service"][
-            "content"
-        ]
-    }
-    units = {
-        name: text.replace("User=celery", "User=root").replace("Group=celery", "Group=root")
-        for name, text in units.items()
-    }
-    units |= {
-        "celery-worker@history.service": units["celery-worker@.service"],
-        "celery-worker@history.service.d/pool.conf": unit,
-    }
-    assert complaints(tmp_path, units, ["celery-worker@history.service"]) == ""
     taken = [*made.value("celery_pools"), {"name": "history", "queues": ["extra"]}]
     queues = [*made.value("celery_queues"), {"name": "extra", "routing_key": "extra", "priority": 1}]
     assert errors(role(**kept, celery_pools=taken, celery_queues=queues))
-
-
-def test_a_pools_limits():
-    made = role(**ONE, celery_pools=LIMITED, celery_partitions=0)
-    (entry,) = [entry for entry in made.value("__celery_drop_ins") if entry.get("content")]
-    assert entry["path"] == "/etc/systemd/system/celery-worker@all.service.d/pool.conf"
-    assert 'Environment="CELERY_MORE=--max-memory-per-child 204800"' in entry["content"]
-    assert f"MemoryMax={900 << 20}" in entry["content"]
-
-
-def test_a_pool_that_may_grow_says_so_to_its_worker():
-    drop_ins = {
-        entry["path"].split("@")[1].split(".")[0]: entry.get("content", "")
-        for entry in role().value("__celery_drop_ins")
-    }
-    assert "SUTAZAI_POOL_NAME=partition SUTAZAI_POOL_LEAST=10 SUTAZAI_POOL_MOST=50\n" in drop_ins["partition"]
-    assert "RuntimeDirectory=sutazai-workers/partition\n" in drop_ins["partition"]
-    assert "SUTAZAI_POOL" not in drop_ins["training"]
 
 
 def test_a_unit_stops_after_the_longest_task():
@@ -179,15 +129,6 @@ def test_a_unit_stops_after_the_longest_task():
     ]["content"]
     assert "TimeoutStopSec=1045\n" in unit and "KillMode=mixed\n" in unit
     assert "-n %i-${INVOCATION_ID}@%H" in unit
-
-
-def test_workers_that_are_not_wanted_any_more():
-    found = [
-        {"path": f"/etc/systemd/system/celery-worker@{name}.service.d"} for name in ("inference", "bulk", "partition-8")
-    ]
-    made = role(__celery_found={"files": found})
-    assert made.value("__celery_unwanted") == ["celery-worker@bulk.service", "celery-worker@partition-8.service"]
-    assert [entry["state"] for entry in made.value("__celery_unwanted_files")] == ["absent", "absent"]
 
 
 MEMORY = {

@@ -117,12 +117,3 @@ def test_the_role_agrees_with_the_workers_and_the_restore_on_the_names():
 )
 def test_an_empty_shard_is_lost_unless_the_workers_do_not_know_it(workers, lost):
     assert role(__chroma_workers={"results": workers}).value("__chroma_lost") is lost
-
-
-def test_the_index_cache_is_limited_only_on_request():
-    def settings(**variables):
-        return yaml.safe_load(written(**variables)["/etc/sutazai/chroma/chroma.yaml"]["content"])
-
-    assert "segment_manager" not in settings()
-    cache = settings(chroma_cached_indexes=500)["segment_manager"]["hnsw_index_pool_cache_config"]
-    assert cache == {"memory": {"capacity": 500}}

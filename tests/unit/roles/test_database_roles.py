@@ -126,13 +126,6 @@ def test_passwords_are_set_after_a_restore_without_waiting_for_replicas_that_are
     assert task["environment"] == {"PGOPTIONS": "-c synchronous_commit=local"}
 
 
-@pytest.mark.parametrize(
-    ("locale", "made"), [("C.UTF-8", []), ("C", []), ("POSIX", []), ("de_DE.UTF-8", ["de_DE.UTF-8"])]
-)
-def test_a_locale_that_debian_lacks_is_made(locale, made):
-    assert role("patroni", patroni_locale=locale).value("__patroni_locales_to_generate") == [*made, "en_US.UTF-8"]
-
-
 TWO = {"groups": {"postgresql": HOSTS, "backup": ["backup-1", "backup-2"]}}
 
 

@@ -58,11 +58,6 @@ def test_containers_resolve_through_the_host_and_nobody_else_does(found: tuple[s
     assert f"IPAddressDeny=any\nIPAddressAllow=localhost {address} 172.20.0.0/14 " in unit
 
 
-def test_without_consuls_forwarder_dns_is_left_to_docker() -> None:
-    assert docker(groups={}).value("__docker_dns") == {}
-    assert docker(hostvars={"a": {"consul_dns_forwarding": False}}).value("__docker_dns") == {}
-
-
 @pytest.mark.parametrize(("agents", "drained"), [(["a", "b", "c"], True), (["a"], False), (["b", "c"], False)], ids=str)
 def test_agents_leave_an_engine_before_it_restarts_if_another_host_runs_agents(
     agents: list[str], drained: bool

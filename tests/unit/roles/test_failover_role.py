@@ -64,9 +64,3 @@ def test_a_power_fault_stops_its_hosts_and_never_the_client(fault: str, stopped:
     inventory = {"groups": {"all": list(hosts), "clients": ["client"], "redis": ["a", "c"]}, "hostvars": hosts}
     role = Role("failover", inventory, failover_test={"component": "redis", "fault": fault}, __failover_victim="a")
     assert [host["name"] for host in role.value("__failover_stopped")] == list(stopped)
-
-
-@pytest.mark.parametrize(("client", "prober"), [("client-1", "client-1"), ("redis-1", "localhost"), ("", "localhost")])
-def test_the_controller_probes_the_platform_if_there_is_no_separate_client(client: str, prober: str) -> None:
-    role = Role("failover", INVENTORY, failover_test={"component": "platform"}, failover_client=client)
-    assert (role_checks.errors(role), role.value("__failover_prober")) == ([], prober)

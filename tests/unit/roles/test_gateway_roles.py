@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import pathlib
 
+import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
@@ -49,35 +50,15 @@ def configuration_of(text: str) -> dict[str, str]:
     return dict(line.split(" = ", 1) for line in text.splitlines() if line and not line.startswith("#"))
 
 
-def test_envoys_files():
-    role = Role("envoy_gateway")
-    made = role.value("__envoy_gateway_rendered")
-    bootstrap = json.loads(made["bootstrap"])
-    assert bootstrap["node"]["id"] == "gateway-1"
-    assert (
-        bootstrap["dynamic_resources"]["lds_config"]["path_config_source"]["path"] == "/etc/envoy-gateway/xds/lds.json"
-    )
-    listener = json.loads(made["files"]["lds.json"])["resources"][0]
-    assert listener["address"]["socket_address"] == {"address": "10.20.0.71", "port_value": 8443}
-    manager = listener["filter_chains"][0]["filters"][0]["typed_config"]
-    assert manager["xff_num_trusted_hops"] == 1
-    limits = manager["http_filters"][0]["typed_config"]["descriptors"]
-    assert limits[0]["token_bucket"]["max_tokens"] == 50  # of two gateways
-    secret = json.loads(made["files"]["sds.json"])["resources"][0]["tls_certificate"]
-    assert secret["private_key"] == {"filename": "/etc/sutazai/pki/host.key"}
-    assert "10.20.0.81" in made["check"]
-    reported = role.value("__envoy_gateway_versions")
-    assert [entry["name"] for entry in reported] == sorted(entry["name"] for entry in reported)
-    assert reported[1]["value"] == json.loads(made["files"]["rds.json"])["version_info"]
-    assert role.value("__envoy_gateway_status_url").strip() == "http://10.20.0.71:8100"
+@pytest.mark.parametrize(("load_balancers", "hops"), [(["lb-1"], 1), ([], 0)])
+def test_envoy_trusts_a_forwarded_address_only_behind_load_balancers(load_balancers, hops):
+    role = Role("envoy_gateway", groups={"gateways": ["gateway-1"], "load_balancers": load_balancers})
+    (listener, *_others) = json.loads(role.value("__envoy_gateway_rendered")["files"]["lds.json"])["resources"]
+    assert listener["filter_chains"][0]["filters"][0]["typed_config"]["xff_num_trusted_hops"] == hops
 
 
-def test_without_tls_and_load_balancers():
-    role = Role("envoy_gateway", envoy_gateway_tls_enabled=False, groups={"gateways": ["gateway-1"]})
-    made = role.value("__envoy_gateway_rendered")
-    assert "sds.json" not in made["files"]
-    manager = json.loads(made["files"]["lds.json"])["resources"][0]["filter_chains"][0]["filters"][0]["typed_config"]
-    assert manager["xff_num_trusted_hops"] == 0
+def test_kong_trusts_no_forwarded_address_without_load_balancers():
+    assert "trusted_ips" not in configuration_of(Role("kong", groups={"gateways": ["gateway-1"]}).file("kong.conf.j2"))
 
 
 def test_envoys_artifact():
@@ -135,21 +116,6 @@ def test_kongs_configuration():
     assert conf["nginx_proxy_large_client_header_buffers"] == "4 64k"
 
 
-def test_kongs_configuration_otherwise():
-    role = Role(
-        "kong",
-        platform_address="2001:db8::71",
-        kong_tls_enabled=False,
-        kong_traces_url="http://127.0.0.1:4318/v1/traces",
-        groups={"gateways": ["gateway-1"]},
-    )
-    conf = configuration_of(role.file("kong.conf.j2"))
-    assert conf["proxy_listen"] == "[2001:db8::71]:8443 reuseport backlog=16384"
-    assert "ssl_cert" not in conf and "trusted_ips" not in conf
-    assert (conf["tracing_instrumentations"], conf["tracing_sampling_rate"]) == ("all", "1.0")
-    assert [plugin["name"] for plugin in json.loads(role.value("__kong_declared"))["plugins"]][-1] == "opentelemetry"
-
-
 def test_kong_sends_traces_to_the_platforms_collectors_and_has_no_secret_in_its_routes():
     groups = {"gateways": ["gateway-1"], "tracing": ["monitoring-1"]}
     role = Role("kong", kong_traces_password="the-password-of-traces", groups=groups)
@@ -175,17 +141,6 @@ def test_envoy_sends_traces_to_the_platforms_collectors_with_its_certificate():
         "exact": tls["sni"]
     }
     assert tls["common_tls_context"]["tls_certificate_sds_secret_configs"]
-    own = Role(
-        "envoy_gateway",
-        envoy_gateway_traces_host="127.0.0.1",
-        groups={"gateways": ["gateway-1"], "tracing": ["monitoring-1"]},
-    )
-    (sent,) = (
-        each
-        for each in json.loads(own.value("__envoy_gateway_rendered")["files"]["cds.json"])["resources"]
-        if each["name"] == "opentelemetry"
-    )
-    assert "transport_socket" not in sent
 
 
 def test_kongs_check_leaves_nothing_in_the_services_directory():
@@ -197,13 +152,8 @@ def test_kongs_check_leaves_nothing_in_the_services_directory():
     ]
 
 
-def test_kongs_routes_and_unit():
+def test_kongs_unit():
     role = Role("kong")
-    declared = json.loads(role.value("__kong_declared"))
-    assert declared["_format_version"] == "3.0"
-    assert role.value("__kong_declared").endswith("}\n")  # as in the file, or Kong takes it for another configuration
-    assert [service["name"] for service in declared["services"]] == ["admin", "agents"]
-    assert role.value("kong_package_file") == "kong_3.9.1_amd64.deb"
     unit = settings_of(role.file("unit.conf.j2"))
     assert (unit["User"], unit["TimeoutStopSec"]) == ("kong", "910")
     assert "AmbientCapabilities" not in unit

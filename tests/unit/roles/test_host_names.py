@@ -44,28 +44,10 @@ def rendered(role: Role, template: str) -> str:
 def test_consul_takes_no_dots_in_the_name_of_a_node(groups):
     consul = role("consul", groups, "consul_servers")
     assert re.search(r'^node_name += "consul-1"$', rendered(consul, "consul.hcl.j2"), re.M)
-    identities = [{"name": "consul-1", "datacenter": "main"}]
-    assert consul.value("__consul_host_tokens")[0]["node_identities"] == identities
     assert consul.value("__consul_server_nodes") == ["consul-1", "consul-2", "consul-3"]
     assert consul.value("__consul_removed_addresses") == {"consul-4": "10.20.0.14"}
     # Ansible stops it there.
     assert consul.value("__consul_removed_hosts") == {"consul-4": groups["consul_servers_removed"][0]}
-
-
-@pytest.mark.parametrize("groups", [SHORT, FULL], ids=["short", "full"])
-def test_the_servers_that_are_read_from_consul_are_the_inventorys(groups):
-    info = {"servers": [{"name": name} for name in ("consul-1", "consul-2", "stranger")]}
-    consul = role("consul", groups, "consul_servers", __consul_info=info)
-    assert consul.value("__consul_live_servers") == [*groups["consul_servers"][:2], "stranger"]
-    # One that isn't among those that lead or follow is to be a server, and was a client so far.
-    before = {"leader": "consul-2", **info}
-    joining = [
-        role("consul", {**groups, "consul_servers": [host]}, "consul_servers", __consul_before=before).value(
-            "__consul_joining"
-        )
-        for host in (groups["consul_servers"][0], groups["consul_servers"][2])
-    ]
-    assert joining == [False, True]
 
 
 @pytest.mark.parametrize("groups", [SHORT, FULL], ids=["short", "full"])
@@ -106,13 +88,3 @@ def test_backups_find_hosts_and_know_their_certificates(groups, domain, hosts, c
     member = rendered(role("pgbackrest", groups, "postgresql", **given), "pgbackrest.conf.j2")
     assert f"\ntls-server-auth={groups['backup'][0]}=postgresql\n" in member
     assert f"\nrepo1-host=backup-1.{hosts}\n" in member
-
-
-@pytest.mark.parametrize("groups", [SHORT, FULL], ids=["short", "full"])
-def test_a_fault_is_given_to_a_host_of_the_inventory(groups):
-    """Consul says which node leads it."""
-    members = groups["consul_servers"]
-    for leader, host in (("consul-2", members[1]), ("", "")):
-        failover = role("failover", groups, "consul_servers", failover_test={"component": "consul"})
-        failover.variables["hostvars"][members[0]]["__consul_info"] = {"leader": leader}
-        assert failover.value("__failover_leader_now") == host

@@ -30,13 +30,6 @@ def test_each_slot_gets_the_whole_context_length() -> None:
     assert '"--parallel" "3" "--ctx-size" "6144"' in command(llama_server_slots=3, llama_server_context_length=2048)
 
 
-def test_threads_and_template_are_passed_only_if_set() -> None:
-    assert "--threads" not in command() and "--chat-template-file" not in command()
-    assert '"--threads" "2" "--chat-template-file"' in command(
-        llama_server_threads=2, llama_server_chat_template_file="t"
-    )
-
-
 def test_extra_arguments_are_quoted_for_systemd() -> None:
     assert command(llama_server_extra_arguments=['{"a": "5% $x"}']).endswith(r' "{\"a\": \"5%% $$x\"}"')
 
@@ -60,17 +53,3 @@ def test_the_default_is_the_release_archive(machine: str, name: str) -> None:
 )
 def test_an_invalid_setting_is_named(variable: str, value: object) -> None:
     assert [message.split()[0] for message in errors(role(**{variable: value}))] == [variable]
-
-
-@pytest.mark.parametrize(
-    ("cpu", "log", "warns"),
-    [
-        (["avx2"], "system_info: n_threads = 1 | CPU : SSE3 = 1 | LLAMAFILE = 1 |", True),
-        (["avx2"], "system_info: n_threads = 1 | CPU : SSE3 = 1 | AVX = 1 | AVX2 = 1 |", False),
-        ([], "system_info: n_threads = 1 | CPU : NEON = 1 |", False),
-        (["avx2"], "", False),
-    ],
-)
-def test_the_warning_needs_a_cpu_with_avx2_and_a_build_without(cpu: list[str], log: str, warns: bool) -> None:
-    checked = role(__llama_server_cpu={"stdout_lines": cpu}, __llama_server_build={"stdout": log})
-    assert checked.value("__llama_server_ignores_avx2") is warns

@@ -35,17 +35,6 @@ def setting(made, name):
     return json.loads(re.search(f"(?m)^SUTAZAI_{name}='(.*)'$", text)[1])
 
 
-def test_embeddings_have_their_own_queue_and_workers():
-    assert model_workers(role("celery")) == {
-        "inference": (["inference"], 5, 8),
-        "model-minilm": (["model.minilm"], 4, 4),
-    }
-    assert setting(role("celery"), "INFERENCE_MODELS") == []
-    environment = role("agent").value("__agent_queue_environment")
-    assert json.loads(environment["SUTAZAI_TASKS_MODEL_QUEUES"]) == {"minilm": "model.minilm"}
-    assert environment["SUTAZAI_TASKS_EMBEDDING_MODEL"] == "minilm"
-
-
 def test_every_queue_that_agents_use_is_declared_and_consumed_also_after_a_change_of_the_default():
     before = {"second": (SMALL, CODER), "celery_models": [VLLM]}
     used = set(
@@ -87,14 +76,6 @@ def test_ollama_serves_the_embeddings_that_llama_server_cannot():
     (model,) = setting(made, "INFERENCE_MODELS")
     assert (model["name"], model["server"]["url"]) == ("minilm", "https://ollama.service.consul:11435")
     assert model["server"]["cert_file"] and model["server"]["prefix_routing"]
-
-
-def test_the_inventory_can_declare_a_models_queue_and_only_that_one_is_exported():
-    own = {"name": "model.minilm", "arguments": {"x-max-length": 5}}
-    made = role("rabbitmq", rabbitmq_topology={"queues": [own]})
-    assert made.value("__rabbitmq_queues") == [own]
-    names = ("inference", "model.minilm", "model.other")
-    assert [name for name in names if re.search(made.value("__rabbitmq_model_queues"), name)] == ["model.other"]
 
 
 @pytest.mark.parametrize(

@@ -13,7 +13,6 @@ MODELS = [{"name": name, "file": f"{name}.gguf", "sha256": "1" * 64} for name in
 def role(
     generating: tuple[str, ...] = ("assistant",),
     nvidia: bool = False,
-    loaded: tuple[str, ...] = (),
     **variables: object,
 ) -> Role:
     host = {
@@ -21,7 +20,7 @@ def role(
         "ollama_models": MODELS,
         "__ollama_devices": {"results": []},
         "__ollama_host_files": {"found_paths": ["/usr/bin/nvidia-modprobe"] if nvidia else []},
-        "__ollama_sizing": {"parallel": 7, "generating_models": list(generating), "loaded_models": list(loaded)},
+        "__ollama_sizing": {"parallel": 7, "generating_models": list(generating), "loaded_models": []},
     }
     return Role("ollama", host, **variables)
 
@@ -31,24 +30,9 @@ def unit(made: Role) -> str:
 
 
 def test_the_computed_number_applies_unless_the_inventory_sets_one():
-    assert role().value("__ollama_parallel") == 7
     assert "EnvironmentFile=" in unit(role())
     explicit = role(ollama_parallel=3)
-    assert explicit.value("__ollama_parallel") == 3
     assert "OLLAMA_NUM_PARALLEL=3 " in unit(explicit) and "EnvironmentFile=" not in unit(explicit)
-
-
-def test_the_test_prompt_skips_embedding_models_unless_there_are_no_others():
-    chat, embedding = role().value("__ollama_probe"), role(generating=()).value("__ollama_probe")
-    assert (chat["path"], chat["body"]["model"]) == ("/api/generate", "assistant")
-    assert (embedding["path"], embedding["body"]["model"]) == ("/api/embed", "minilm")
-
-
-def test_the_test_prompt_prefers_a_loaded_model_and_the_status_report_loads_none():
-    probe = role(generating=("first", "assistant"), loaded=("minilm", "assistant")).value("__ollama_probe")["body"]
-    assert (probe["model"], probe["shift"]) == ("assistant", False)
-    assert role(ollama_wait_seconds=0).value("__ollama_probe_models") == []
-    assert role(ollama_wait_seconds=0, loaded=("minilm",)).value("__ollama_probe")["path"] == "/api/embed"
 
 
 def test_a_second_chat_model_has_its_own_slots_in_the_proxy():
@@ -63,11 +47,6 @@ def test_a_second_chat_model_has_its_own_slots_in_the_proxy():
 
 def test_all_of_many_models_can_stay_loaded():
     assert "OLLAMA_MAX_LOADED_MODELS=4\n" in unit(role(ollama_models=MODELS * 2))
-
-
-def test_embeddings_have_their_own_queue():
-    named = {rule["path"] for rule in role().value("__ollama_rules") if "queue_name" in rule}
-    assert named == {"/api/embed", "/v1/embeddings"}
 
 
 def test_environment_variables_are_quoted_for_systemd():

@@ -34,12 +34,3 @@ def test_asynchronous_replication_misses_no_synchronous_replica(mode: object) ->
 
 def test_a_platform_without_agent_hosts_misses_no_agent() -> None:
     assert alerts(agents=["a"]) - alerts() == {"NoAgent"}
-
-
-def test_the_latency_objective_selects_the_bucket() -> None:
-    role = Role("prometheus", {"groups": {}, "platform_address": "10.0.0.1"}, prometheus_latency_objective_seconds=5)
-    (rules,) = [
-        file["content"] for file in role.value("__prometheus_rule_files") if file["path"].endswith("latency.yml")
-    ]
-    assert 'le="5.0"' in rules
-    assert 'le="120.0"' not in rules

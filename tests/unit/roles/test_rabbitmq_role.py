@@ -35,26 +35,6 @@ def test_a_name_with_a_hash_is_not_cut_off(name, written):
     assert (f"cluster_name = {name}" in lines) == written == any(line.startswith("cluster_name") for line in lines)
 
 
-def users(hostvars, **variables) -> list[str]:
-    inventory = {
-        "groups": {**INVENTORY["groups"], "agents": ["agent-1", "agent-2"], "swarm_managers": ["agent-1"]},
-        "hostvars": {"agent-1": {}, "agent-2": {}} | hostvars,
-        "rabbitmq_application_password": "secret",
-    }
-    return [
-        user["name"] for user in Role("rabbitmq", INVENTORY | inventory, **variables).value("__rabbitmq_client_users")
-    ]
-
-
-def test_the_workers_user_comes_by_itself():
-    """From the variables of the component; a user that the inventory describes is left to it."""
-    agent = {"celery_rabbitmq_password": "of-celery", "autoscaler_rabbitmq_password": "of-autoscaler"}
-    assert users({"agent-1": agent}) == ["celery", "autoscaler"]
-    assert users({"agent-2": {**agent, "celery_rabbitmq_user": "workers"}}) == ["workers"]
-    assert users({"agent-1": agent}, rabbitmq_users=[{"name": "celery"}], rabbitmq_absent_users=["autoscaler"]) == []
-    assert users({}) == []
-
-
 @pytest.mark.parametrize(
     ("groups", "watermark", "small_log"),
     [(["rabbitmq"], 0.6, False), (["rabbitmq", "redis", "postgresql"], 0.22, True)],

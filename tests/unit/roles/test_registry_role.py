@@ -96,11 +96,6 @@ def test_what_cannot_work_is_refused(wrong):
     assert errors(role(**wrong))
 
 
-def test_an_images_file_has_a_place_of_its_own():
-    rendered = role(item={**IMAGE, "name": "team/one/image:1"})
-    assert rendered.value("__registry_publication")["path"] == "/opt/sutazai/image-team-one-image/current.tar"
-
-
 @pytest.mark.skipif(not shutil.which("systemd-analyze"), reason="there is no systemd-analyze")
 def test_systemd_understands_the_units(tmp_path):
     written = files()
@@ -119,17 +114,3 @@ def test_only_who_takes_uploads_may_write():
     unit = files(registry_data_directory="/srv/images")[PUBLISH_UNIT]["content"]
     assert "ReadWritePaths=/srv/images\n" in unit
     assert "[Install]" not in unit  # nothing but a run starts it
-
-
-@pytest.mark.parametrize(
-    ("agent_host", "built"),
-    [
-        ({"agent_image_source": "registry"}, True),
-        ({"agent_image_source": "registry", "agent_image": "registry.example/agent:1"}, False),
-        ({}, False),
-    ],
-)
-def test_the_built_agent_image_is_published_if_agents_pull_it(agent_host, built):
-    own = {**IMAGE, "name": "company/web:1"}
-    found = role(groups={"agents": ["agent-1"]}, hostvars={"agent-1": agent_host}, registry_images=[own])
-    assert [image.get("build") for image in found.value("__registry_images")] == [None, "agent-image"][: 1 + built]

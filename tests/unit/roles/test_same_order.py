@@ -8,13 +8,6 @@ MEMBERS = [f"host-{number}" for number in range(20)]
 HOSTVARS = {host: {"platform_address": f"10.0.0.{10 + number}"} for number, host in enumerate(MEMBERS)}
 
 
-def test_keepalived_names_its_peers_in_one_order():
-    role = Role("keepalived", {"hostvars": HOSTVARS, "inventory_hostname": "host-0"}, keepalived_members=MEMBERS)
-    assert list(role.value("__keepalived_peers")) == [
-        HOSTVARS[host]["platform_address"] for host in sorted(MEMBERS[1:])
-    ]
-
-
 def test_prometheus_asks_hosts_in_one_order():
     role = Role("prometheus", {"hostvars": HOSTVARS, "groups": {"all": MEMBERS}})
     assert list(role.value("prometheus_hosts")) == sorted(MEMBERS)

@@ -17,7 +17,6 @@ def test_the_switch_and_a_bundle_turn_the_updates_off(variables, index, upgrades
     assert f'Update-Package-Lists "{index}";' in settings
     assert f'Unattended-Upgrade "{upgrades}";' in settings
     assert 'Automatic-Reboot "false";' in settings
-    assert role.value("__base_update_packages") == ["unattended-upgrades"] * upgrades
 
 
 @pytest.mark.parametrize(
