@@ -72,11 +72,11 @@ class Ledger:
         self.stores = {
             "tasks": self._tasks(wait=False),
             "responses": self._tasks(wait=True),
-            "rows": Store(self._insert, self._rows, 0.5, psycopg.Error, connect=self.database),
+            "rows": Store(self._insert, self._rows, 1, psycopg.Error, connect=self.database),
         }
         if memory:
-            self.stores["passages"] = Store(lambda n: require(self.client.store(n), "202"), self._passages, 5)
-            self.stores["searches"] = Store(self._search_newest, lambda numbers: numbers, 5)
+            self.stores["passages"] = Store(lambda n: require(self.client.store(n), "202"), self._passages, 10)
+            self.stores["searches"] = Store(self._search_newest, lambda numbers: numbers, 10)
         self.insert_row = self.stores["rows"].once
 
     def __enter__(self) -> Ledger:
@@ -160,7 +160,7 @@ class Ledger:
             ids = {number: self.client.task_id(2 * number + wait) for number in numbers}
             return [n for n in numbers if ids[n] in history and (n < store.first or self.client.is_done(ids[n]))]
 
-        store = Store(submit, finished, 3, psycopg.Error)
+        store = Store(submit, finished, 6, psycopg.Error)
         return store
 
     def _select(self, query: str) -> set[Any]:

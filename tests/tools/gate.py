@@ -20,7 +20,7 @@ from tests.tools.run import CHECKOUT, Run, Step, duration, pytest, run_stage
 #: The last release, which the gate installs first.
 RELEASE = "09909537"
 STAGES = (
-    *("install", "upgrade", "clone", "old-backups", "clients", "application", "builds", "volumes", "team"),
+    *("install", "upgrade", "clone", "old-backups", "clients", "application", "team"),
     *("faults", "revocation", "rotation", "reboot", "replace", "recover", "rebuild"),
 )
 #: The stages that every other stage needs.
@@ -31,8 +31,8 @@ ALIASES: dict[str, Sequence[str]] = {
     "components": ["clone", "clients"],
     "manual": ["clients"],
     "application-models": ["clients"],
-    "applications": ["application", "builds", "faults"],
-    "application-data": ["application", "builds", "volumes"],
+    "applications": ["application", "faults"],
+    "application-data": ["application"],
     "restarts": ["faults", "rotation", "reboot"],
     "team": ["team", "revocation"],
     "partial-failures": ["faults"],
@@ -120,7 +120,7 @@ def run_one(name: str, resumed: bool, run: Run) -> dict[str, Any]:
         passed = run_stage("gate", [step], run)
     finally:
         done.set()
-    result = {"passed": passed, "resumed": resumed, "seconds": time.time() - began, "load": samples}
+    result = {"passed": passed, "seconds": time.time() - began, "load": samples}
     if not passed:
         keep_evidence(name, began)
     return result | (json.loads(figures.read_text(encoding="utf-8")) if figures.exists() else {})
@@ -145,9 +145,11 @@ def run_gate(only: Sequence[str], sources: str, run: Run) -> float:
         unfinished = PROGRESS / "unfinished"
         resumed = unfinished.exists() and unfinished.read_text(encoding="utf-8") == name
         unfinished.write_text(name, encoding="utf-8")
-        results[name] = {"passed": False, "resumed": resumed, "seconds": 0, "load": [0], "sources": sources}
+        earlier = results[name]["seconds"] if resumed else 0
+        results[name] = {"passed": False, "resumed": resumed, "seconds": earlier, "load": [0], "sources": sources}
         RESULTS.write_text(json.dumps(results), encoding="utf-8")  # in case of an interrupt
         results[name] |= run_one(name, resumed, run)
+        results[name]["seconds"] += earlier
         RESULTS.write_text(json.dumps(results), encoding="utf-8")
         (OUTPUT / "report.md").write_text(report(results, sources), encoding="utf-8")
         if not results[name]["passed"]:

@@ -188,6 +188,16 @@ SUITES = {
         THREE_HOSTS,
         lambda: named_files("graph_failover"),
     ),
+    "builds-and-volumes": Suite(
+        "Three hosts and a bucket: built images and their clean-up, a lost local volume, and its move to a replicated one",
+        (
+            *roles("applications", "application_backups", "registry", part="tasks"),
+            *e2e("application_releases", "application_vol"),
+        ),
+        [REMOVE_LAB, *with_environment({"LAB_BUCKET": "1"}, *THREE_HOSTS[1:])],
+        lambda: named_files("application_releases", "application_volumes"),
+        (*dependencies.LAB, "restic", "seaweedfs"),
+    ),
     "growth": Suite(
         "Three hosts under load: scaling out to five hosts, and the removal of a node with applications",
         (*SCALING, *e2e("under_load")),
@@ -309,6 +319,7 @@ ALIASES = {
     **{name: ["gate"] for name in gate.ALIASES},
     "clusters": ["topology"],
     "failover": ["topology-faults"],
+    "application-data": ["gate", "builds-and-volumes"],
     "servers": ["stores", "gate"],
     "none": [],
 }

@@ -8,7 +8,7 @@ import itertools
 import json
 import ssl
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 import pika
 import redis
@@ -51,18 +51,20 @@ class Life(Ledger):
         self.trust = Paced(lambda _number: trust_the_current_cas(), 1)
         self._consul_hosts = itertools.cycle(hosts)
         self.stores |= {
-            "keys": Store(self._add_key, self._keys, 1, redis.RedisError, OSError, connect=self.redis),
+            "keys": Store(self._add_key, self._keys, 2, redis.RedisError, OSError, connect=self.redis),
             "messages": Store(
-                self._publish, self._messages, 1, pika.exceptions.AMQPError, OSError, connect=self.broker
+                self._publish, self._messages, 2, pika.exceptions.AMQPError, OSError, connect=self.broker
             ),
             "consul": Store(
-                lambda n, session: session.write("", n), self._consul_keys, 1, Exception, connect=self.consul
+                lambda n, session: session.write("", n), self._consul_keys, 2, Exception, connect=self.consul
             ),
-            "app pages": Store(self._visit, lambda numbers: numbers, 1),
+            "app pages": Store(self._visit, lambda numbers: numbers, 1.5),
         }
         for name in ("rows", "keys", "messages", "files"):
             call = functools.partial(self._call, name)
-            self.stores[f"app {name}"] = Store(call, lambda _numbers, call=call: call("all"), 3)
+            self.stores[f"app {name}"] = Store(call, lambda _numbers, call=call: call("all"), 8)
+        for name in QUEUES:
+            self.stores[name].read = functools.partial(self._consume, name, self.stores[name].read)
         offset = time.time() - time.monotonic()
         for name, numbers in saved["stores"].items():
             self.stores[name].acknowledged |= {int(number): moment - offset for number, moment in numbers.items()}
@@ -130,6 +132,12 @@ class Life(Ledger):
         with contextlib.closing(self.consul()) as session:
             return session.target.found()["check-and-set"]
 
+    def _consume(self, name: str, drain: Callable[[set[int]], list[int]], numbers: set[int]) -> list[int]:
+        """Returns all messages that the queue has ever delivered."""
+        consumed = self.notes.setdefault(f"consumed {name}", [])
+        consumed += drain(numbers)
+        return consumed
+
     def _call(self, function: str, argument: object):
         return json.loads(self.edge.require("GET", f"{API}{function}/{argument}")[1])
 
@@ -139,15 +147,8 @@ class Life(Ledger):
 
     def check(self) -> float:
         """Fails if an acknowledged record is missing. Returns a time before which all records were found."""
-        began, running = time.time(), [name for name in QUEUES if self.stores[name].running]
-        for name in running:  # a message that the check removes from its queue must be in the ledger
-            self.stop(name)
+        began = time.time()
         assert self.losses() == {}
-        for name in QUEUES:
-            self.stores[name].acknowledged.clear()
-        self.save()
-        for name in running:
-            self.start(name)
         return began
 
     def forget(self, since: float, *names: str) -> None:

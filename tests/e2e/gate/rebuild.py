@@ -13,7 +13,7 @@ from lab import bucket
 from tests.e2e.conftest import CHECKOUT
 from tests.e2e.gate.life import DIRECTORY, QUEUES
 from tests.e2e.ledger import eventually
-from tests.e2e.small_lab import HOSTS, LAB, docker, leader, make_hosts, on_host, play
+from tests.e2e.small_lab import HOSTS, LAB, docker, leader, make_hosts, on_host, play, wait_until_healthy
 
 LOST = DIRECTORY / "lost"
 DATABASE = ("rows", "passages", "app rows")
@@ -69,3 +69,7 @@ def test_the_rebuild_keeps_the_ca_and_the_brokers_definitions():
     play("rebuild")
     assert (LAB.state / "pki/ca.crt").read_bytes() == (LOST / "inventory/.state/pki/ca.crt").read_bytes()
     assert "rebuilt" in on_host(HOSTS[0], "rabbitmqctl list_vhosts")
+
+
+def test_status_finds_no_problem(ledger):
+    wait_until_healthy()

@@ -6,7 +6,7 @@ import time
 from tests.e2e.gate.application import SETTINGS, SHOP, new_release, served
 from tests.e2e.gate.team import replace_key, status, statuses
 from tests.e2e.ledger import eventually
-from tests.e2e.small_lab import HOSTS, docker, killed, on_host, play, refused, wait_until_settled
+from tests.e2e.small_lab import HOSTS, docker, killed, on_host, play, refused, wait_until_healthy, wait_until_settled
 from tests.paced import Paced
 
 #: Ansible's default. The lab would wait 120 s for a host that does not respond.
@@ -84,3 +84,7 @@ def test_the_last_host_gets_a_new_key_and_all_return_from_a_cold_start(ledger):
     play("gateway")
     assert statuses(HOSTS, leaked) == {401}
     wait_until_settled()
+
+
+def test_status_finds_no_problem(ledger):
+    wait_until_healthy()

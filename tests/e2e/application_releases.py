@@ -1,4 +1,4 @@
-"""Builds a second application's image, releases it and rolls it back."""
+"""Builds an application's image on the three-host lab, releases it and rolls it back. The tests run in order."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def response() -> str:
     return run("exec", "service=proxy", "command=\"sh -c 'wget -qO- 127.0.0.1'\"")
 
 
-def test_nginx_serves_the_first_deployment(ledger, tmp_path: Path) -> None:
+def test_nginx_serves_the_first_deployment(tmp_path: Path) -> None:
     SOURCE.mkdir(exist_ok=True)
     (SOURCE / "root.tar").write_bytes(nginx_application.root_file_system(tmp_path).read_bytes())
     code = new_code()

@@ -1,10 +1,11 @@
-"""A second application's local volume returns from the bucket on another node, and then becomes a replicated one."""
+"""A local volume returns from the bucket on another node, and then becomes a replicated one. The tests run in order."""
 
 from __future__ import annotations
 
 from tests.e2e.ledger import eventually
 from tests.e2e.small_lab import IMAGE, LAB, play, set_application
-from tests.e2e.test_applications import containers
+from tests.e2e.test_applications import containers, get
+from tests.paced import Paced
 
 PROJECT = LAB.project / "files/folders"
 SERVICES = ("applications.yml", "--tags=application_services")
@@ -30,7 +31,7 @@ def run(platform, service: str, command: str) -> list[str]:
     return [node.run(f"docker exec {container} sh -ec '{command}'", check=False) for node, container in found]
 
 
-def test_a_local_volume_returns_from_the_bucket_on_another_node(ledger, platform):
+def test_a_local_volume_returns_from_the_bucket_on_another_node(platform, edge):
     (PROJECT / "data/documents").mkdir(parents=True, exist_ok=True)
     (PROJECT / "data/documents/first").write_text("seed\n")
     (PROJECT / "compose.yml").write_text("{services: {writer: {volumes: ['notes:/var/tmp']}}, volumes: {notes: {}}}")
@@ -42,8 +43,10 @@ def test_a_local_volume_returns_from_the_bucket_on_another_node(ledger, platform
     ((old, _container),) = containers(platform, "folders_writer")
     new = next(node.name for node in platform.group("agents") if node is not old)
     old.run("docker node update --label-rm volume.sutazai.folders.folders_notes $(docker info -f {{.Swarm.NodeID}})")
-    with ledger.serving():
+    with Paced(lambda number: get(edge, f"blog/api/psycopg_client/{number}"), 0.5, AssertionError) as blog:
         play("restore_from_bucket.yml", *FOLDERS, "-e", f"restore_without=intact restore_host={new}")
+    assert blog.acknowledged and blog.errors == []
+    assert set(map(str, blog.acknowledged)) <= set(get(edge, "blog/api/psycopg_client/last")["seen"])
     assert run(platform, "writer", READ) == before
     assert containers(platform, "folders_writer")[0][0].name == new
 
