@@ -27,7 +27,7 @@ def summaries() -> dict[str, str]:
 
 def main() -> None:
     if sys.argv[1:] and sys.argv[1] in IN_GATE:
-        sys.exit(f"The benchmark {sys.argv[1]} was removed. Run `make gate STAGE=faults`, which reports these figures.")
+        sys.exit(f"The benchmark {sys.argv[1]} was removed. Run `make gate ONLY=faults`, which reports these figures.")
     known = summaries()
     parser = argparse.ArgumentParser(
         prog="python -m benchmarks",

@@ -12,8 +12,10 @@ releases:
         - A deployment stops before its first change if an application would leave a store or volume behind. ``abandon_data`` confirms that, and the data's last backup does not expire.
         - Hosts and the bucket record their platform's name. Another platform's run stops, and ``uninstall`` changes only hosts with that record.
       minor_changes:
+        - The target ``make gate`` follows one platform from the last release to a rebuild. It replaces most suites on hosts, and the benchmarks ``failover`` and ``alerting``.
+        - The lab no longer builds Consul 1.16.1 and 1.20.6. It downloads 1.20.6 from the publisher.
         - The playbook ``site`` ends with a first backup of each store.
-        - Inputs have stated limits, and the time of preflight grows linearly with the hosts.
+        - Inputs have stated limits, which every playbook that changes hosts checks, and the time of preflight grows linearly with the hosts.
         - With ``migration_postgresql_copy_again``, ``migrate.release`` repairs replication after a restore or a lost slot. ``finish`` leaves only the fence on the old server.
         - Volumes may have the type ``smb3``, and a tmpfs mount may state the mode 01777.
         - Phase 1 of a migration rehearses the rollback of volumes and PostgreSQL. A rollback keeps a volume's old files.
@@ -36,7 +38,7 @@ releases:
     release_date: "2027-01-04"
     changes:
       release_summary: >-
-        Operations check their input before the first change, and the roles support Debian's cloud images.
+        Commit ``09909537``. Operations check their input before the first change, and the roles support Debian's cloud images.
         Before you upgrade, follow the steps for your installed release under "Upgrade notes" in ``docs/operate/upgrades.md``.
       major_changes:
         - The defaults are Consul 1.22.7, Envoy 1.38.3 for sidecars, Ollama 0.24.0 and Kong 3.9.3. Consul cannot be downgraded.
