@@ -369,9 +369,6 @@ class Service:
             what = f"The tasks of {self.name} did not stay up within {seconds} s"
         else:
             what = f"{short} after {seconds} s" + (f" ({now.message})" if now.message else "")
-        started = [task for task in mine if (task["Status"].get("ContainerStatus") or {}).get("ContainerID")]
-        failed = model.failed(started)
-        started.sort(key=lambda task: (task["ID"] in failed, task["Status"]["Timestamp"]))
-        self.failed_task = started[-1]["ID"] if started else ""
+        self.failed_task = model.task_to_report(mine)
         reasons = model.complaints(mine, self.cluster.hostnames)
         return "\n".join([f"{what}.", *reasons, f"Run `docker service ps --no-trunc {self.name}` for details."])

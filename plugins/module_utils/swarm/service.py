@@ -457,6 +457,13 @@ def failed(tasks: Iterable[Mapping[str, Any]]) -> set[str]:
     }
 
 
+def task_to_report(tasks: Iterable[Mapping[str, Any]]) -> str:
+    """Returns the ID of the newest task whose program failed, or else of the newest with a container. A rejected task has no output."""
+    started = [task for task in tasks if (task["Status"].get("ContainerStatus") or {}).get("ContainerID")]
+    started.sort(key=lambda task: (task["Status"]["State"] in ("failed", "complete"), task["Status"]["Timestamp"]))
+    return str(started[-1]["ID"]) if started else ""
+
+
 def hopeless(
     service: Mapping[str, Any], tasks: Sequence[Mapping[str, Any]], earlier: Collection[str], failures: int
 ) -> bool:

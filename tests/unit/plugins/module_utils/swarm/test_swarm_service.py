@@ -249,3 +249,12 @@ def test_a_container_setting_is_added_once_and_can_be_removed(more, path):
     assert added and all(each.startswith(path) for each in added)
     assert model.changes(spec(**more), told(spec(**more))) == []
     assert model.changes(spec(), told(spec(**more))) == [path]
+
+
+def test_the_reported_task_is_the_one_whose_program_failed():
+    tasks = [
+        {"ID": state, "Status": {"State": state, "Timestamp": str(time), "ContainerStatus": {"ContainerID": "c"}}}
+        for time, state in enumerate(["shutdown", "failed", "rejected"])
+    ]
+    assert model.task_to_report(tasks) == "failed"
+    assert model.task_to_report([{"ID": "pending", "Status": {"State": "pending"}}]) == ""
