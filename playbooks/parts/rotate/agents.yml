@@ -12,4 +12,4 @@
         tasks_from: rotate
       vars:
         agent_rotate_stores: "{{ __rotate_stores }}"
-        agent_rotate_keep_previous: false
+        agent_rotate_keep_previous: "{{ __rotate_keep_previous | default(false) }}"

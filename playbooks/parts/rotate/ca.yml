@@ -3,6 +3,7 @@
 # first one has a certificate from the new one, and until all have. Imported by rotate_secrets.yml.
 - name: Finish an interrupted update of the agents
   ansible.builtin.import_playbook: agents.yml
+  vars: {__rotate_keep_previous: true}
 
 - name: Check the platform before the CA changes
   hosts: all:&rotate_secrets_ca

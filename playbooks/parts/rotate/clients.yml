@@ -16,4 +16,5 @@
       vars:
         agent_rotate_stores: "{{ __rotate_stores }}"
         agent_rotate_keep_previous: "{{ __rotate_keep_previous }}"
-      when: "'swarm_managers' in group_names and (__rotate_keep_previous or __rotate_stores != ['redis'])"
+      # A CA rotation replaces the agents anyway, and removes the old passwords then.
+      when: "'swarm_managers' in group_names and (__rotate_keep_previous or (__rotate_stores != ['redis'] and 'ca' not in __rotate_what))"
