@@ -11,9 +11,9 @@ from datetime import UTC, datetime
 
 import pytest
 
+from tests.e2e.small_lab import REDIS
 from tests.tools.e2e import captured
 
-REDIS = "set -a; . /etc/redis/admin.env; redis-cli --no-auth-warning --user admin -s /run/redis/redis-server.sock"
 COUNT = 300
 
 

@@ -22,11 +22,12 @@ from tests.e2e.ledger import Edge, Ledger, eventually
 LAB = dataclasses.replace(settings.load(CHECKOUT), size="small")
 HOSTS = list(installed.HOSTS["small"])
 IMAGE = "registry.service.consul:5000/{{ lookup('sutazai.platform.agent_image') }}"
+REDIS = "set -a; . /etc/redis/admin.env; redis-cli --no-auth-warning --user admin -s /run/redis/redis-server.sock"
 SETTLED = {
     "Consul": "curl -sf 127.0.0.1:8500/v1/status/leader | grep :8300",
     "Patroni": "curl -skf https://ADDRESS:8008/cluster | grep sync_standby && curl -skf https://ADDRESS:8008/readiness",
     "RabbitMQ": "ss -Hltn sport 5671 | grep .",
-    "Redis": "curl -sf 127.0.0.1:6380/master || curl -sf 127.0.0.1:6380/replica",
+    "Redis": f"{REDIS} info replication | grep -E 'master_link_status:up|connected_slaves:2'",
     "the edge": "systemctl is-active haproxy && systemctl is-active envoy-gateway",
     "the containers": "docker service ls --format={{.Replicas}} | awk -F '[/ ]' '$1 != $2 {bad=1} END {exit bad || !NR}'",
     "the volumes": "sutazai-volumes health",
@@ -134,7 +135,7 @@ def wait_until_settled() -> None:
     for host in HOSTS:
         for what, command in SETTLED.items():
             ready = f"({command.replace('ADDRESS', address_of(host))}) >/dev/null && echo ready"
-            eventually(lambda host=host, ready=ready: on_host(host, ready) or time.sleep(2), f"{what} on {host}", 600)
+            eventually(lambda host=host, ready=ready: on_host(host, ready) or time.sleep(2), f"{what} on {host}")
 
 
 @contextlib.contextmanager

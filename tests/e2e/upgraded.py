@@ -13,8 +13,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from tests.e2e.restore import REDIS
-from tests.e2e.small_lab import LAB, clients, leader, play, wait_until_healthy
+from tests.e2e.small_lab import LAB, REDIS, clients, leader, play, wait_until_healthy
 from tests.e2e.under_load import application_data
 
 BACKUP_UNITS = {

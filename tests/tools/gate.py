@@ -45,6 +45,7 @@ ALIASES: dict[str, Sequence[str]] = {
 #: The progress lives and ends with the lab. The report and the evidence outlast it.
 PROGRESS, OUTPUT = CHECKOUT / ".lab/small/gate", CHECKOUT / ".cache/gate"
 RESULTS = PROGRESS / "stages.json"
+COUNTS = ("acknowledged", "retried", "failed")
 Results = dict[str, dict[str, Any]]
 
 
@@ -76,13 +77,16 @@ def report(results: Results, sources: str) -> str:
             continue
         outcome = "passed" if result["passed"] else "FAILED"
         outcome += ", resumed" * result["resumed"] + ", on other sources" * (result["sources"] != sources)
-        gaps = sorted(result.get("gaps", {}).items(), key=lambda each: -each[1])[:3]
+        gaps = sorted(result["gaps"].items(), key=lambda each: -each[1])[:3]
         cells = [name, outcome, duration(result["seconds"]), f"{statistics.median(result['load']):.1f}"]
-        cells += [str(result.get(key, "")) for key in ("acknowledged", "retried", "failed")]
+        cells += [str(result[key]) for key in COUNTS]
         lines.append(f"| {' | '.join(cells)} | {', '.join(f'{store} {gap:.0f} s' for store, gap in gaps)} |")
     load_average = statistics.median(sample for result in results.values() for sample in result["load"])
     seconds = sum(result["seconds"] for result in results.values())
-    return "\n".join([*lines, "", f"Total: {duration(seconds)}, at a median load average of {load_average:.1f}.", ""])
+    lines += ["", f"Total: {duration(seconds)}, at a median load average of {load_average:.1f}.", ""]
+    if (faults := PROGRESS / "faults.txt").exists():
+        lines += ["```", faults.read_text(encoding="utf-8").strip(), "```", ""]
+    return "\n".join(lines)
 
 
 def keep_evidence(name: str, began: float) -> None:
@@ -103,27 +107,28 @@ def files(stage: str) -> list[str]:
     return [f"tests/e2e/gate/{name}.py" for name in (stage.replace("-", "_"), "end")]
 
 
-def run_one(name: str, resumed: bool, run: Run) -> dict[str, Any]:
-    """Runs a stage, and returns its result with the ledger's figures."""
-    step = pytest(name, "-sx", *files(name), stages.SMALL_INVENTORY, environment={"SIZE": "small"}, show=True)
-    figures, began, samples, done = PROGRESS / "figures.json", time.time(), [os.getloadavg()[0]], threading.Event()
+def run_one(name: str, result: dict[str, Any], run: Run) -> None:
+    """Runs a stage, and adds the attempt's time, load and figures to its result, also after an interrupt."""
+    step = pytest(name, "-sx", *files(name), stages.SMALL_INVENTORY, environment={"SIZE": "small", "GATE_STAGE": name}, show=True)
+    figures, began, done = PROGRESS / "figures.json", time.time(), threading.Event()
 
     def sample() -> None:
+        result["load"].append(os.getloadavg()[0])
         while not done.wait(5):
-            samples.append(os.getloadavg()[0])
+            result["load"].append(os.getloadavg()[0])
 
     figures.unlink(missing_ok=True)
-    if not resumed:
-        (PROGRESS / "passed.txt").unlink(missing_ok=True)
     threading.Thread(target=sample, daemon=True).start()
     try:
-        passed = run_stage("gate", [step], run)
+        result["passed"] = run_stage("gate", [step], run)
     finally:
         done.set()
-    result = {"passed": passed, "seconds": time.time() - began, "load": samples}
-    if not passed:
+        result["seconds"] += time.time() - began
+        new = json.loads(figures.read_text(encoding="utf-8")) if figures.exists() else {}
+        result |= {key: result.get(key, 0) + new.get(key, 0) for key in COUNTS}
+        result["gaps"] |= {store: max(gap, result["gaps"].get(store, 0)) for store, gap in new.get("gaps", {}).items()}
+    if not result["passed"]:
         keep_evidence(name, began)
-    return result | (json.loads(figures.read_text(encoding="utf-8")) if figures.exists() else {})
 
 
 def run_gate(only: Sequence[str], sources: str, run: Run) -> float:
@@ -142,19 +147,18 @@ def run_gate(only: Sequence[str], sources: str, run: Run) -> float:
     PROGRESS.mkdir(parents=True, exist_ok=True)
     OUTPUT.mkdir(parents=True, exist_ok=True)
     for name in names:
-        unfinished = PROGRESS / "unfinished"
-        resumed = unfinished.exists() and unfinished.read_text(encoding="utf-8") == name
-        unfinished.write_text(name, encoding="utf-8")
-        earlier = results[name]["seconds"] if resumed else 0
-        results[name] = {"passed": False, "resumed": resumed, "seconds": earlier, "load": [0], "sources": sources}
-        RESULTS.write_text(json.dumps(results), encoding="utf-8")  # in case of an interrupt
-        results[name] |= run_one(name, resumed, run)
-        results[name]["seconds"] += earlier
-        RESULTS.write_text(json.dumps(results), encoding="utf-8")
-        (OUTPUT / "report.md").write_text(report(results, sources), encoding="utf-8")
+        resumed = name in results and not results[name]["passed"]
+        if not resumed:
+            (PROGRESS / f"{name}.passed").unlink(missing_ok=True)
+            results[name] = {"seconds": 0, "load": [], "gaps": {}}
+        results[name] |= {"passed": False, "resumed": resumed, "sources": sources}
+        try:
+            run_one(name, results[name], run)
+        finally:
+            RESULTS.write_text(json.dumps(results), encoding="utf-8")
+            (OUTPUT / "report.md").write_text(report(results, sources), encoding="utf-8")
         if not results[name]["passed"]:
             break
-        unfinished.unlink()
     print(f"\n{report(results, sources)}The report is in {(OUTPUT / 'report.md').relative_to(CHECKOUT)}.")
     current = [each for each in results.values() if each["passed"] and each["sources"] == sources]
     return float(sum(each["seconds"] for each in current)) if len(current) == len(STAGES) else 0

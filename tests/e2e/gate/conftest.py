@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import json
+import os
 
 import pytest
 
 from tests.e2e.gate.life import DIRECTORY, Life
 
-PASSED, FIGURES = DIRECTORY / "passed.txt", DIRECTORY / "figures.json"
+PASSED, FIGURES = DIRECTORY / f"{os.environ['GATE_STAGE']}.passed", DIRECTORY / "figures.json"
 
 
 def pytest_collection_modifyitems(items):

@@ -42,5 +42,5 @@ def test_partial_faults_lose_nothing(ledger):
     }
     play("failover_test", "-e", json.dumps(options), lab=dataclasses.replace(LAB, strategy="linear"))
     result = json.loads(max((DIRECTORY / "faults").glob("*.json")).read_text())
-    print(result["summary"])
+    (DIRECTORY / "faults.txt").write_text(result["summary"])  # for the report
     assert (result["passed"], result["lost"], len(result["faults"])) == (True, 0, len(faults))
