@@ -201,7 +201,8 @@ def test_former_tokens_are_deleted_when_every_host_has_new_ones(platform):
     moment = int(time.time()) - 5
     platform.passes(rotate_secrets_component="consul_tokens", rotate_secrets_before=moment)
     issued = [line for line in platform.noted() if line.endswith(f"retire=False before={moment}")]
-    assert platform.noted() == issued + [line.replace("False", "True") for line in issued]
+    # The deleting pass creates no token. Otherwise it would delete a shared one that an interrupted run had given to the other hosts.
+    assert platform.noted() == issued + [line.replace(f"False before={moment}", "True before=0") for line in issued]
     assert {line.split()[2] for line in issued} == set(HOSTS)
     entries = {f"{role} {entry}" for role in ENTRIES for entry in ENTRIES[role] if GIVEN.get(entry) == HOW}
     assert {" ".join(line.split()[:2]) for line in issued} == entries - {"envoy_gateway register"}

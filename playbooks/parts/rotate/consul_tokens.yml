@@ -34,7 +34,8 @@
   gather_subset: [min, network, hardware, virtual]
   serial: 1
   vars:
-    platform_consul_reissue_tokens_before: "{{ __rotate_secrets_before }}"
+    # A shared token can be older than this run, if an interrupted run created it. Replacing it here would delete it while other hosts use it.
+    platform_consul_reissue_tokens_before: 0
     platform_consul_retire_former_tokens: true
     __rotate_left_out: "{{ groups['all'] | reject('in', ansible_play_hosts_all) | list }}"
   tasks:

@@ -1,4 +1,11 @@
 ---
+# A token rotation runs only this file. The proxy's limits and rules depend on the models.
+- name: Inspect the installed models
+  ansible.builtin.include_tasks:
+    file: inspect.yml
+    apply: {tags: [ollama, ollama_register]}
+  when: __ollama_sizing is undefined
+
 - name: Set up the authenticating proxy and request queue for Ollama
   ansible.builtin.include_role:
     name: sutazai.platform.guard
