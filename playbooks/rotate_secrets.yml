@@ -73,8 +73,8 @@
 - name: Check the stores' clients
   ansible.builtin.import_playbook: parts/rotate/check_clients.yml
 
-- name: Rotate the Consul tokens
-  ansible.builtin.import_playbook: parts/rotate/consul_tokens.yml
+- name: Create the new Consul management token
+  ansible.builtin.import_playbook: parts/rotate/management_token.yml
 
 - name: Rotate the gossip key
   ansible.builtin.import_playbook: parts/rotate/gossip_key.yml
@@ -99,6 +99,10 @@
 - name: Remove the old passwords from the agents and the workers
   ansible.builtin.import_playbook: parts/rotate/clients.yml
   vars: {__rotate_keep_previous: false}
+
+# After the passwords, because it rewrites configuration files that hold both, such as Patroni's.
+- name: Rotate the Consul tokens
+  ansible.builtin.import_playbook: parts/rotate/consul_tokens.yml
 
 # After the passwords, because its health checks and the new agents log in with the inventory's values.
 - name: Rotate the CA
