@@ -52,6 +52,7 @@ nav:
       - playbooks.md
       - reference/README.md
       - lookup/api.md
+      - lookup/audit-log.md
       - lookup/compose.md
       - lookup/gateway.md
       - lookup/data-stores.md
