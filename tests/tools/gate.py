@@ -109,7 +109,9 @@ def files(stage: str) -> list[str]:
 
 def run_one(name: str, result: dict[str, Any], run: Run) -> None:
     """Runs a stage, and adds the attempt's time, load and figures to its result, also after an interrupt."""
-    step = pytest(name, "-sx", *files(name), stages.SMALL_INVENTORY, environment={"SIZE": "small", "GATE_STAGE": name}, show=True)
+    step = pytest(
+        name, "-sx", *files(name), stages.SMALL_INVENTORY, environment={"SIZE": "small", "GATE_STAGE": name}, show=True
+    )
     figures, began, done = PROGRESS / "figures.json", time.time(), threading.Event()
 
     def sample() -> None:

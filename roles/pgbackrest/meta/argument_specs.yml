@@ -11,8 +11,8 @@ argument_specs:
         A member can also be a repository host. On such a host, repository commands such as C(backup), C(check) and C(expire) need
         C(--config=/etc/pgbackrest/local-repository.conf).
       - >-
-        The patroni role enables WAL archiving in PostgreSQL (C(patroni_backup_stanza)). An unavailable repository does not stop the database or delay
-        a failover.
+        The patroni role enables WAL archiving in PostgreSQL (C(patroni_backup_stanza)). An unavailable repository does not stop the database, but can
+        delay a failover by a few seconds.
       - If the WAL archive has a gap after the newest backup, a new backup starts automatically.
       - All hosts need the same pgBackRest version, and therefore the same Debian release.
     options:

@@ -78,12 +78,14 @@ class Life(Ledger):
         SAVED.with_suffix(".new").write_text(json.dumps({"notes": self.notes, "stores": stores}))
         SAVED.with_suffix(".new").replace(SAVED)
 
-    def redis(self) -> redis.Redis:
+    def redis(self, server: tuple[str, int] | None = None) -> redis.Redis:
         def connect(password: str) -> redis.Redis:
             options = {"username": "application", "password": password, "ssl": True, "ssl_ca_certs": str(BUNDLE)}
             options |= {"socket_timeout": 3, "socket_connect_timeout": 1, "retry": None}
             sentinels = redis.Sentinel([(host, 26379) for host in self.hosts], sentinel_kwargs=options)
-            return redis.Redis(*sentinels.discover_master("redis"), single_connection_client=True, **options)
+            return redis.Redis(
+                *(server or sentinels.discover_master("redis")), single_connection_client=True, **options
+            )
 
         return self.log_in("redis_application_password", connect)
 

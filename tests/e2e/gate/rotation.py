@@ -3,7 +3,7 @@
 import pytest
 
 from lab import variables
-from tests.e2e.small_lab import HOSTS, LAB, on_host, play, secrets
+from tests.e2e.small_lab import HOSTS, LAB, address_of, on_host, play, secrets
 
 CA = LAB.state / "pki/ca.crt"
 BUNDLES = (
@@ -36,7 +36,8 @@ def test_only_the_new_secrets_work(ledger):
     new, (old,) = secrets(), ledger.notes["previous secrets"]
     refusals = {
         ledger.database: "authentication failed",
-        ledger.redis: "invalid username-password",
+        ledger.redis: "AuthenticationError",  # from the sentinels
+        lambda: ledger.redis(server=(address_of(HOSTS[0]), 6379)): "invalid username-password",
         ledger.broker: "ACCESS_REFUSED",
         ledger.consul: "403",
     }
