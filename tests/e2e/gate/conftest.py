@@ -34,7 +34,7 @@ def idle_ledger():
     finally:
         life.save()
         FIGURES.write_text(json.dumps(life.figures()))
-        print(f"\n{life.figures()}", *life.failed, sep="\n")
+        print(f"\n{life.figures()}", *life.failed[:10], sep="\n")
 
 
 @pytest.fixture

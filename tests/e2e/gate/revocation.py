@@ -80,9 +80,9 @@ def test_the_last_host_gets_a_new_key_and_all_return_from_a_cold_start(ledger):
         assert not statuses([survivor], new) & {0, 401}  # the agents need Consul
         docker("kill", survivor)
     docker("start", survivor)
-    eventually(lambda: statuses([survivor], new) == {200}, "the quorum", 600)
-    play("gateway")
-    assert statuses(HOSTS, leaked) == {401}
+    eventually(lambda: 200 in statuses([survivor], new), "the quorum", 600)
+    play("gateway")  # as the warning asks: without a quorum, the other hosts were not marked as outdated
+    assert (statuses(HOSTS, leaked), statuses(HOSTS, new)) == ({401}, {200})
     wait_until_settled()
 
 
