@@ -194,10 +194,13 @@ class Ledger:
         return {name: sorted(numbers) for name, numbers in (missing | {"searches": self.not_found}).items() if numbers}
 
     def figures(self) -> dict[str, Any]:
+        """A gap is the longest time between two acknowledged writes, without the client's own pause."""
         moments = {name: [w.ended for w in each.series.writes if w.acknowledged] for name, each in self.stores.items()}
         return {
             "acknowledged": sum(map(len, moments.values())),
             "retried": self.retried,
             "failed": len(self.failed),
-            "gaps": {name: longest_gap(each) for name, each in moments.items()},
+            "gaps": {
+                name: round(max(0, longest_gap(moments[name]) - each.pause), 1) for name, each in self.stores.items()
+            },
         }

@@ -109,9 +109,8 @@ def files(stage: str) -> list[str]:
 
 def run_one(name: str, result: dict[str, Any], run: Run) -> None:
     """Runs a stage, and adds the attempt's time, load and figures to its result, also after an interrupt."""
-    step = pytest(
-        name, "-sx", *files(name), stages.SMALL_INVENTORY, environment={"SIZE": "small", "GATE_STAGE": name}, show=True
-    )
+    variables = {"SIZE": "small", "GATE_STAGE": name}
+    step = pytest(name, "-sx", *files(name), stages.SMALL_INVENTORY, environment=variables, show=True)
     figures, began, done = PROGRESS / "figures.json", time.time(), threading.Event()
 
     def sample() -> None:
@@ -140,8 +139,7 @@ def run_gate(only: Sequence[str], sources: str, run: Run) -> float:
     if "install" in names and results.get("install", {"passed": True})["passed"]:
         results, setup = {}, [stages.REMOVE_LAB]
     else:  # a failure may have left hosts off, and its fix must reach the installed collection
-        commit = RELEASE if "install" in names or not (PROGRESS / "upgraded").exists() else ""
-        variables = {"SIZE": "small", "LAB_COMMIT": commit}
+        variables = {"SIZE": "small", "LAB_COMMIT": "" if (PROGRESS / "upgraded").exists() else RELEASE}
         has_inventory = (PROGRESS.parent / "inventory").exists()
         setup = [Step("start the hosts", [*stages.LAB, "hosts"], variables)] * has_inventory
     if not run_stage("gate", setup, run):
@@ -152,8 +150,10 @@ def run_gate(only: Sequence[str], sources: str, run: Run) -> float:
         resumed = name in results and not results[name]["passed"]
         if not resumed:
             (PROGRESS / f"{name}.passed").unlink(missing_ok=True)
-            results[name] = {"seconds": 0, "load": [], "gaps": {}}
-        results[name] |= {"passed": False, "resumed": resumed, "sources": sources}
+            results[name] = {"seconds": 0, "load": [], "gaps": {}, "sources": sources}
+        elif results[name]["sources"] != sources:  # its first tests passed on other sources
+            results[name]["sources"] = ""
+        results[name] |= {"passed": False, "resumed": resumed}
         try:
             run_one(name, results[name], run)
         finally:

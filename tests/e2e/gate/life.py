@@ -97,7 +97,7 @@ class Life(Ledger):
         with self.redis() as client:
             return map(int, client.smembers("ledger"))
 
-    def broker(self) -> contextlib.closing:
+    def broker(self) -> pika.BlockingConnection:
         def connect(password: str) -> pika.BlockingConnection:
             tls = pika.SSLOptions(ssl.create_default_context(cafile=BUNDLE), "rabbitmq.service.consul")
             options = {"credentials": pika.PlainCredentials("application", password), "ssl_options": tls}
@@ -121,9 +121,8 @@ class Life(Ledger):
 
     def consul(self) -> targets.ConsulSession:
         def connect(token: str) -> targets.ConsulSession:
-            session = targets.Consul(targets.Settings("ledger", address, 8501, ca_file=str(BUNDLE), token=token)).open(
-                5
-            )
+            settings = targets.Settings("ledger", address, 8501, ca_file=str(BUNDLE), token=token)
+            session = targets.Consul(settings).open(5)
             session.request("PUT", "sutazai/failover/login", b"")
             return session
 

@@ -49,6 +49,7 @@ def test_the_controllers_files_return_from_the_bucket():
         LOST.mkdir(mode=0o700)
         for name in ("inventory", "files"):
             shutil.move(LAB.project / name, LOST)
+    shutil.rmtree(LOST / "new", ignore_errors=True)
     known = yaml.safe_load((LOST / bucket.variables_file(LAB).relative_to(LAB.project)).read_text())
     (LOST / "password").write_text(known["offsite_controller_password"])
     options = {name: known[name] for name in ("platform_backup_bucket", "offsite_ca_file")}
