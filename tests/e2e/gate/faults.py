@@ -4,11 +4,12 @@ import dataclasses
 import json
 
 import pytest
+from ansible_collections.sutazai.platform.plugins.module_utils.failover.timeline import describe
 
 from tests.e2e.gate.life import DIRECTORY
 from tests.e2e.small_lab import HOSTS, LAB, killed, leader, play, wait_until_settled
 
-HOLD_SECONDS = 45
+HOLD_SECONDS = 40
 
 
 @pytest.mark.parametrize("host", HOSTS)
@@ -42,5 +43,6 @@ def test_partial_faults_lose_nothing(ledger):
     }
     play("failover_test", "-e", json.dumps(options), lab=dataclasses.replace(LAB, strategy="linear"))
     result = json.loads(max((DIRECTORY / "faults").glob("*.json")).read_text())
-    (DIRECTORY / "faults.txt").write_text(result["summary"])  # for the report
+    lines = [result["summary"], *(describe(fault)[0] for fault in result["faults"])]
+    (DIRECTORY / "faults.txt").write_text("\n".join(lines))  # for the report
     assert (result["passed"], result["lost"], len(result["faults"])) == (True, 0, len(faults))
