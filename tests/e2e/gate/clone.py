@@ -12,7 +12,7 @@ import pytest
 
 from lab import converge
 from tests.e2e.conftest import CHECKOUT, SOCKETS, Platform
-from tests.e2e.small_lab import LAB
+from tests.e2e.small_lab import LAB, play
 
 # Running services write below /var and /run, and Python caches bytecode.
 FILES = r"find /etc /opt /usr/local /var/lib/dpkg -name __pycache__ -prune -o ! -type d -printf '%p %s %C@\n'"
@@ -55,6 +55,7 @@ def test_a_second_controller_is_rejected_before_any_change(platform: Platform, t
 
 @pytest.mark.usefixtures("forget_revision")
 def test_site_from_a_fresh_clone_changes_nothing(ledger, platform: Platform, tmp_path: Path) -> None:
+    play("offsite")  # after other stages, the bucket may have another version of the inventory
     home, repository, clone = tmp_path / "home", tmp_path / "repository", tmp_path / "another path"
     home.mkdir()
     environment = {
@@ -77,8 +78,7 @@ def test_site_from_a_fresh_clone_changes_nothing(ledger, platform: Platform, tmp
     shutil.copytree(
         LAB.project, repository, symlinks=True, ignore=shutil.ignore_patterns("__pycache__", "weed", "gate")
     )
-    (repository / "inventory/group_vars/all/.gitignore").unlink()
-    for command in ("init", "add --all", "commit --message=platform"):
+    for command in ("init", "add --all", "add --force inventory/group_vars/all/vault.yml", "commit --message=platform"):
         run(repository, "git", "-c", "user.name=test", "-c", "user.email=test@example.com", *command.split())
     run(tmp_path, "git", "clone", repository, clone)
     assert not (clone / "inventory/.state/local").exists()
