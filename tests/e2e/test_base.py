@@ -34,6 +34,7 @@ EXPOSED = {
     "envoy-gateway": {8100, 8443},
     "fabio": {9998, 9999},
     "sutazai-autosca": {9107},
+    "glusterfsd": {24011},
     "dockerd": {2377, 7946},
     "docker-proxy": set(range(32768, 61000)),  # agents' ports, which Docker chooses
 }

@@ -24,7 +24,9 @@ except ollama.ResponseError as error:
 
 @pytest.mark.parametrize("step", STEPS, ids=[step.name for step in STEPS])
 def test_other_tests_pass(ledger, step):
-    assert run_stage("components", [step], Run())
+    with ledger.paused("messages"):  # unread messages would raise the alert NobodyWorks
+        ledger.check()
+        assert run_stage("components", [step], Run())
 
 
 def test_an_application_is_charged_and_obeys_the_stop_switch(platform):
