@@ -77,7 +77,6 @@ class Ledger:
         if memory:
             self.stores["passages"] = Store(lambda n: require(self.client.store(n), "202"), self._passages, 10)
             self.stores["searches"] = Store(self._search_newest, lambda numbers: numbers, 10)
-        self.insert_row = self.stores["rows"].once
 
     def __enter__(self) -> Ledger:
         with self.database() as connection:

@@ -70,9 +70,8 @@ def status() -> dict[str, dict]:
     return json.loads(report.read_text())
 
 
-def wait_until_healthy(meanwhile=lambda: None) -> None:
+def wait_until_healthy() -> None:
     def healthy() -> bool:
-        meanwhile()
         report = status()
         print({name: entry["problems"] for name, entry in report.items() if not entry["healthy"]} or "healthy")
         return all(entry["healthy"] for entry in report.values())

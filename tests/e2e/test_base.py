@@ -19,7 +19,7 @@ EXPOSED = {
     "docker-registry": {5000},
     "postgres": {5432},
     "patroni": {8008},
-    "python3": {8008},
+    "python3": {8008, 8433},  # Patroni, and the server of the applications' backups
     "pgbouncer": {6432},
     "pgbackrest": {8432},
     "prometheus-node": {9100},
