@@ -55,7 +55,8 @@ def test_a_second_controller_is_rejected_before_any_change(platform: Platform, t
 
 @pytest.mark.usefixtures("forget_revision")
 def test_site_from_a_fresh_clone_changes_nothing(ledger, platform: Platform, tmp_path: Path) -> None:
-    play("offsite")  # after other stages, the bucket may have another version of the inventory
+    (LAB.group_vars / ".gitignore").unlink(missing_ok=True)  # it keeps the lab's unencrypted vault out of Git
+    play("offsite")  # otherwise the clone would upload the edited inventory
     home, repository, clone = tmp_path / "home", tmp_path / "repository", tmp_path / "another path"
     home.mkdir()
     environment = {
@@ -78,7 +79,7 @@ def test_site_from_a_fresh_clone_changes_nothing(ledger, platform: Platform, tmp
     shutil.copytree(
         LAB.project, repository, symlinks=True, ignore=shutil.ignore_patterns("__pycache__", "weed", "gate")
     )
-    for command in ("init", "add --all", "add --force inventory/group_vars/all/vault.yml", "commit --message=platform"):
+    for command in ("init", "add --all", "commit --message=platform"):
         run(repository, "git", "-c", "user.name=test", "-c", "user.email=test@example.com", *command.split())
     run(tmp_path, "git", "clone", repository, clone)
     assert not (clone / "inventory/.state/local").exists()
