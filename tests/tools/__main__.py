@@ -40,9 +40,9 @@ def run_gate(only: Sequence[str], run: Run) -> None:
     suite = suites.SUITES["gate"]
     dependencies.install(suite.packages)
     os.environ["CI"] = "true"
-    sources = results.digest(suite.sources)
+    sources = {name: results.digest([*suite.sources, *gate.unread_by(name)]) for name in gate.STAGES}
     if (seconds := gate.run_gate(only, sources, run)) and not any(map(os.environ.get, NARROWING)):
-        results.record("gate", sources, seconds)
+        results.record("gate", sources[gate.STAGES[-1]], seconds)
         remove_lab(run)
 
 

@@ -9,7 +9,7 @@ import statistics
 import subprocess
 import threading
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from lab.installed import HOSTS
@@ -69,14 +69,14 @@ def plan(only: Sequence[str], results: Results) -> list[str]:
     return [name for name in STAGES if name in only or (name in pending and (name in FIRST or not only))]
 
 
-def report(results: Results, sources: str) -> str:
+def report(results: Results, sources: Mapping[str, str]) -> str:
     lines = ["| stage | result | time | median load | writes | retried | failed | longest gaps |", "|---" * 8 + "|"]
     for name in STAGES:
         if not (result := results.get(name)):
             lines.append(f"| {name} | not run |" + " |" * 6)
             continue
         outcome = "passed" if result["passed"] else "FAILED"
-        outcome += ", resumed" * result["resumed"] + ", on other sources" * (result["sources"] != sources)
+        outcome += ", resumed" * result["resumed"] + ", on other sources" * (result["sources"] != sources[name])
         gaps = sorted(result["gaps"].items(), key=lambda each: -each[1])[:3]
         cells = [name, outcome, duration(result["seconds"]), f"{statistics.median(result['load']):.1f}"]
         cells += [str(result[key]) for key in COUNTS]
@@ -107,6 +107,13 @@ def files(stage: str) -> list[str]:
     return [f"tests/e2e/gate/{name}.py" for name in (stage.replace("-", "_"), "end")]
 
 
+def unread_by(stage: str) -> list[str]:
+    """Returns patterns for the gate's sources that neither this stage nor an earlier one runs."""
+    later = STAGES[STAGES.index(stage) + 1 :]
+    paths = [files(name)[0] for name in later] + ["tests/e2e/test_*"] * ("clients" in later)
+    return [f":!{path}" for path in paths + ["roles", "playbooks"] * ("upgrade" in later)]
+
+
 def run_one(name: str, result: dict[str, Any], run: Run) -> None:
     """Runs a stage, and adds the attempt's time, load and figures to its result, also after an interrupt."""
     variables = {"SIZE": "small", "GATE_STAGE": name}
@@ -132,8 +139,8 @@ def run_one(name: str, result: dict[str, Any], run: Run) -> None:
         keep_evidence(name, began)
 
 
-def run_gate(only: Sequence[str], sources: str, run: Run) -> float:
-    """Runs the stages until one fails. Returns the gate's duration if all stages have passed on `sources`, or else 0."""
+def run_gate(only: Sequence[str], sources: Mapping[str, str], run: Run) -> float:
+    """Runs the stages until one fails. Returns the gate's duration if each has passed on its digest in `sources`, or else 0."""
     results = load_results()
     names = plan(only, results)
     if "install" in names and results.get("install", {"passed": True})["passed"]:
@@ -150,8 +157,8 @@ def run_gate(only: Sequence[str], sources: str, run: Run) -> float:
         resumed = name in results and not results[name]["passed"]
         if not resumed:
             (PROGRESS / f"{name}.passed").unlink(missing_ok=True)
-            results[name] = {"seconds": 0, "load": [], "gaps": {}, "sources": sources}
-        elif results[name]["sources"] != sources:  # its first tests passed on other sources
+            results[name] = {"seconds": 0, "load": [], "gaps": {}, "sources": sources[name]}
+        elif results[name]["sources"] != sources[name]:  # its first tests passed on other sources
             results[name]["sources"] = ""
         results[name] |= {"passed": False, "resumed": resumed}
         try:
@@ -162,5 +169,5 @@ def run_gate(only: Sequence[str], sources: str, run: Run) -> float:
         if not results[name]["passed"]:
             break
     print(f"\n{report(results, sources)}The report is in {(OUTPUT / 'report.md').relative_to(CHECKOUT)}.")
-    current = [each for each in results.values() if each["passed"] and each["sources"] == sources]
+    current = [each for name, each in results.items() if each["passed"] and each["sources"] == sources[name]]
     return float(sum(each["seconds"] for each in current)) if len(current) == len(STAGES) else 0
