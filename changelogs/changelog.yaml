@@ -31,7 +31,8 @@ releases:
         - The playbook ``move_memory`` no longer reports an incomplete rebalancing when an agent creates a collection meanwhile.
         - A failed release prints the output of the container that crashed, not of a later one that never started.
         - The rotation of ``consul_tokens``, and of ``all``, no longer fails on hosts with Ollama. A repeated run no longer deletes the tokens that Patroni and DNS use.
-        - The rotation of ``all`` no longer gives Patroni new passwords before PostgreSQL has them.
+        - The rotation of ``all`` no longer gives Patroni new passwords before PostgreSQL has them, and that of ``consul_tokens`` is refused if it would.
+        - A deployment spreads an application's replicas if they all share a node, as they may after a host was down.
         - A recovery that is rejected no longer stops another operator's run.
         - A backup that is dated in the future no longer counts as the newest.
         - During a migration, a backfill no longer closes the active PostgreSQL server, and an interrupted switch opens a server only after it has caught up.

@@ -137,7 +137,7 @@ removed:
   type: list
   elements: str
 restarted:
-  description: Names of the Swarm services that were restarted after a dependency's update. Empty in check mode.
+  description: Names of the Swarm services that were restarted after a dependency's update, or because their replicas shared a node. Empty in check mode.
   returned: always
   type: list
   elements: str

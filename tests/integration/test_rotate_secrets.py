@@ -33,7 +33,7 @@ ENTRIES = {
     "consul": ["rotate_gossip_key", "rotate_tokens", "restart"],
     "rabbitmq": ["rotate", "register"],
     "redis": ["rotate_accept", "rotate", "register"],
-    "patroni": ["rotate", "rotate_reload", "rotate_token"],
+    "patroni": ["rotate_check", "rotate", "rotate_reload", "rotate_token"],
     "pgbouncer": ["rotate", "rotate_reload", "register"],
     "pki": ["rotate_authority", "rotate_trust", "rotate"],
     "celery": ["rotate_check", "rotate_accept", "rotate", "rotate_redis", "rotate_postgresql"],
@@ -102,7 +102,7 @@ def platform(tmp_path):
 def test_a_rotation_is_rejected_before_its_first_change(platform, monkeypatch, options, variables, message):
     monkeypatch.setenv("ANSIBLE_ANY_ERRORS_FATAL", "false")  # as without the project's ansible.cfg
     assert message in platform.fails(None, *options, **{"rotate_secrets_component": "ca", **variables})
-    assert [line for line in platform.noted() if not line.startswith("agent ")] == []
+    assert [line for line in platform.noted() if not line.startswith(("agent ", "patroni rotate_check"))] == []
 
 
 def test_every_redis_node_accepts_before_the_first_one_signs_in(platform):
@@ -202,7 +202,9 @@ def test_former_tokens_are_deleted_when_every_host_has_new_ones(platform):
     platform.passes(rotate_secrets_component="consul_tokens", rotate_secrets_before=moment)
     issued = [line for line in platform.noted() if line.endswith(f"retire=False before={moment}")]
     # The deleting pass creates no token. Otherwise it would delete a shared one that an interrupted run had given to the other hosts.
-    assert platform.noted() == issued + [line.replace(f"False before={moment}", "True before=0") for line in issued]
+    retired = [line.replace(f"False before={moment}", "True before=0") for line in issued]
+    assert sorted(platform.noted()[:2]) == ["patroni rotate_check pg-1", "patroni rotate_check pg-2"]
+    assert platform.noted()[2:] == issued + retired
     assert {line.split()[2] for line in issued} == set(HOSTS)
     entries = {f"{role} {entry}" for role in ENTRIES for entry in ENTRIES[role] if GIVEN.get(entry) == HOW}
     assert {" ".join(line.split()[:2]) for line in issued} == entries - {"envoy_gateway register"}
@@ -210,7 +212,7 @@ def test_former_tokens_are_deleted_when_every_host_has_new_ones(platform):
 
 def test_former_tokens_stay_while_hosts_are_left_out_that_may_share_them(platform):
     done = platform.passes(None, "--limit=pg-1,fabio-1", rotate_secrets_component="consul_tokens")
-    assert {line.split()[3] for line in platform.noted()} == {"retire=False"}
+    assert {line.split()[3] for line in platform.noted()[1:]} == {"retire=False"}
     assert "The old tokens stay valid, because hosts that were not in this run" in " ".join(done.stdout.split())
 
 

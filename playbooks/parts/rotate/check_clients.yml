@@ -23,3 +23,13 @@
   tasks:
     - name: Read the Redis copier's login
       ansible.builtin.include_role: {name: sutazai.platform.redis_copier, tasks_from: rotate_check}
+
+# Patroni's token and its passwords share a file.
+- name: Check Patroni before a rotation of only the tokens
+  hosts: "{{ 'postgresql:&rotate_secrets_consul_tokens' if 'rotate_secrets_postgresql' not in groups else [] }}"
+  become: true
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Compare Patroni's passwords with the inventory
+      ansible.builtin.include_role: {name: sutazai.platform.patroni, tasks_from: rotate_check}

@@ -19,6 +19,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm import (
     prepared,
     setup,
     skipped,
+    spread,
     stopped,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import service as model
@@ -295,16 +296,33 @@ class Deployment:
                 self._record(service.name, service.compare(present.get(service.name)))
             return
         problems = self._roll_out(services, planned, self._record)
+        crowded = [] if problems else self._crowded({service.name for service in services.values()} & present.keys())
+        problems += self._restart(crowded, links)
+        updated = [*updated, *crowded]
         # Also after a failure, because Swarm's own rollback starts new containers.
         if updated and any(links.values()) and not self.result["stopped_services"]:
-            present, tasks = self._present(), application.by_service(self.engine.get("/tasks"))
-            names = self.result["restarted"] = dependents.outdated(links, updated, present, tasks)
-            restarts = {name: Stored(self.cluster, present[name]["Spec"], restart=True) for name in names}
-            problems += self._roll_out(restarts, _in_order(restarts, links), lambda _name, _change: None)
+            tasks = application.by_service(self.engine.get("/tasks"))
+            problems += self._restart(dependents.outdated(links, updated, self._present(), tasks), links)
         if problems:
             raise ServiceError("\n".join(problems))
         self.history.finish()
         self._remove_files()
+
+    def _crowded(self, names: set[str]) -> list[str]:
+        """Returns the services whose replicas share a node, as they may after a host was down."""
+        present = self._present()
+        several = [name for name in names & present.keys() if model.replicas_of(present[name]["Spec"]) > 1]
+        tasks, nodes = (self.engine.get("/tasks"), self.engine.get("/nodes")) if several else ([], [])
+        return sorted(name for name in several if spread.crowded(present[name], tasks, nodes))
+
+    def _restart(self, names: Sequence[str], links: Json) -> list[str]:
+        """Restarts the services in the order of their dependencies, and returns the problems."""
+        if not names:
+            return []
+        self.result["restarted"] += names
+        present = self._present()
+        restarts = {name: Stored(self.cluster, present[name]["Spec"], restart=True) for name in names}
+        return self._roll_out(restarts, _in_order(restarts, links), lambda _name, _change: None)
 
     def _roll_out(
         self,

@@ -65,6 +65,22 @@ def moves(present: Mapping[str, int], room: Mapping[str, int | None]) -> int:
         number += 1
 
 
+def crowded(service: Mapping[str, Any], tasks: list[Mapping[str, Any]], nodes: list[Mapping[str, Any]]) -> bool:
+    """Returns whether all replicas share a node, and a restart of one at a time would move some to another node."""
+    spec, own = service["Spec"], running(task for task in tasks if task.get("ServiceID") == service["ID"])
+    template, replicas = spec["TaskTemplate"], spec["Mode"].get("Replicated", {}).get("Replicas")
+    if len(own) != replicas or len({task.get("NodeID") for task in own}) != 1:
+        return False
+    # `rooms` knows neither GPUs nor preferences, so such a service might restart in every run.
+    devices = ((template.get("Resources") or {}).get("Reservations") or {}).get("GenericResources")
+    if devices or (template.get("Placement") or {}).get("Preferences"):
+        return False
+    if not 0 < (spec.get("UpdateConfig") or {}).get("Parallelism", 0) < replicas:
+        return False
+    room = rooms(spec, plan.nodes_of(nodes, tasks, service["ID"]))
+    return moves(counts(own, room), room) > 0
+
+
 def ending(tasks: Iterable[Mapping[str, Any]], alive: Iterable[str]) -> int:
     """How many were told to end and haven't yet. Of a dead node nobody knows."""
     ids = set(alive)

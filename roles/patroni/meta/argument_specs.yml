@@ -592,6 +592,13 @@ argument_specs:
       patroni_rest_password: *patroni_rest_password
       patroni_users: *patroni_users
       patroni_health_timeout_seconds: *patroni_health_timeout_seconds
+  rotate_check:
+    short_description: Check that Patroni on this host has the inventory's passwords, which C(rotate_token) would write
+    options:
+      patroni_superuser_password: *patroni_superuser_password
+      patroni_replication_password: *patroni_replication_password
+      patroni_rewind_password: *patroni_rewind_password
+      patroni_rest_password: *patroni_rest_password
   rotate_reload:
     short_description: Reload Patroni on this host to apply new passwords
     description: Reloads Patroni on this host to apply new passwords. Run on one member at a time. PostgreSQL is not restarted.

@@ -51,6 +51,8 @@ def test_a_revocation_and_a_release_while_a_host_is_off(ledger):
         eventually(lambda: statuses(HOSTS, new) == {200} and served(ledger.edge) == {release}, "all three hosts")
         time.sleep(1)
     wait_until_settled()
+    replicas = on_host(down, "docker service ps --filter=desired-state=running --format={{.Node}} shop_api")
+    assert len(set(replicas.split())) == 2
 
 
 def test_a_frozen_host_never_accepts_the_revoked_key(ledger):

@@ -3,7 +3,7 @@
 import pytest
 
 from lab import variables
-from tests.e2e.small_lab import HOSTS, LAB, address_of, on_host, play, secrets
+from tests.e2e.small_lab import HOSTS, LAB, address_of, on_host, play, refused, secrets
 
 CA = LAB.state / "pki/ca.crt"
 BUNDLES = (
@@ -16,6 +16,10 @@ def test_the_inventory_gets_new_secrets(ledger):
     ledger.notes |= {"previous secrets": [secrets()], "previous CA": CA.read_text()}
     variables.write_secrets(LAB.secrets_file, lambda old: variables.renewed_secrets(old, "all"))
     ledger.secrets.insert(0, secrets())
+
+
+def test_the_tokens_alone_are_refused_while_the_passwords_are_new(ledger):
+    refused("rotate_secrets", "Rotate postgresql first", "-erotate_secrets_component=consul_tokens")
 
 
 def test_the_rotation_fails_no_request(ledger):

@@ -154,6 +154,31 @@ def test_independent_services_start_together_and_dependents_later(swarm):
     assert result["created"] == ["shop_migrate", "shop_other", "shop_api"]
 
 
+@pytest.mark.parametrize(
+    ("options", "second_node", "state", "restarted"),
+    [
+        ({}, "a", "ready", ["shop_api"]),
+        ({}, "b", "ready", []),
+        ({}, "a", "down", []),
+        ({"constraints": ["node.hostname==a"]}, "a", "ready", []),
+        ({"generic_resources": {"gpu": 1}}, "a", "ready", []),
+        ({"update": {"parallelism": 2}}, "a", "ready", []),
+    ],
+)
+def test_replicas_that_share_a_node_restart_if_one_can_move(swarm, monkeypatch, options, second_node, state, restarted):
+    def store(spec):
+        Swarm.store(swarm, spec)
+        swarm.tasks.append({**swarm.tasks[-1], "ID": f"second-{len(swarm.writes)}", "NodeID": "b"})
+
+    monkeypatch.setattr(swarm, "store", store)
+    api = service("api", replicas=2, **options)
+    swarm.deploy(api)
+    swarm.tasks[-1]["NodeID"], swarm.nodes[1]["Status"]["State"] = second_node, state
+    result = swarm.deploy(api)
+    assert (result["restarted"], result["changed"]) == (restarted, bool(restarted))
+    assert not swarm.deploy(api)["changed"]
+
+
 def test_an_unchanged_run_writes_nothing_and_reads_no_single_service(swarm):
     services = [service(f"s{number}", networks=[{"name": "net"}]) for number in range(20)] + [
         service("job", mode="job")
