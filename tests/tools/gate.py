@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shutil
 import statistics
 import subprocess
 import threading
 import time
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 from typing import Any
 
 from lab.installed import HOSTS
@@ -139,8 +141,21 @@ def run_one(name: str, result: dict[str, Any], run: Run) -> None:
         keep_evidence(name, began)
 
 
+def yield_to_the_hosts() -> None:
+    """Lowers the CPU weight of this process and its children, if it is in the root group of cgroup v1.
+
+    There, each of Ansible's workers weighs as much as all containers together, so the servers would queue for the CPU.
+    """
+    group = Path("/sys/fs/cgroup/cpu/sutazai-gate")
+    if re.search(r":cpu(,cpuacct)?:/$", Path("/proc/self/cgroup").read_text(encoding="utf-8"), re.MULTILINE):
+        group.mkdir(exist_ok=True)
+        (group / "cpu.shares").write_text("128", encoding="ascii")
+        (group / "cgroup.procs").write_text(str(os.getpid()), encoding="ascii")
+
+
 def run_gate(only: Sequence[str], sources: Mapping[str, str], run: Run) -> float:
-    """Runs the stages until one fails. Returns the gate's duration if each has passed on its digest in `sources`, or else 0."""
+    """Runs the stages until one fails. Returns the total time if each has passed on its digest in `sources`, or else 0."""
+    yield_to_the_hosts()
     results = load_results()
     names = plan(only, results)
     if "install" in names and results.get("install", {"passed": True})["passed"]:
