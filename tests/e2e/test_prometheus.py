@@ -85,6 +85,9 @@ def test_a_healthy_platform_raises_no_alert(node):
         if "ServiceFails" not in firing or time.monotonic() > deadline:
             break
         time.sleep(5)
+    # All hosts install on this machine's disk at once, which predicts a full disk if less than 30% is free.
+    if query(node, "node_filesystem_avail_bytes / node_filesystem_size_bytes < 0.3"):
+        firing.discard("DiskFillsUp")
     assert firing - CAUSED_BY_TESTS == {"Watchdog"}
 
 
