@@ -20,7 +20,8 @@ LOST = "lost"
 #: The constraint of a service that a migration has stopped.
 STOPPED = "node.id == stopped"
 REPLICAS = "sutazai.restore-replicas"
-UPDATE = ("docker", "service", "update", "--detach", "--no-resolve-image")
+SERVICE = ("service", "--detach", "--no-resolve-image")
+ATTEMPTS = 10
 
 
 class Node(NamedTuple):
@@ -30,6 +31,18 @@ class Node(NamedTuple):
 
 def inspect(kind: str, names: Sequence[str]) -> list[Any]:
     return list(json.loads(run("docker", kind, "inspect", *names))) if names else []
+
+
+def update(kind: str, *arguments: str) -> None:
+    """Updates a node or service. Swarm rejects that if it has changed the object's status since Docker read it."""
+    for remaining in reversed(range(ATTEMPTS)):
+        try:
+            run("docker", kind, "update", *arguments)
+            return
+        except Problem as problem:
+            if not remaining or "out of sequence" not in str(problem):
+                raise
+        time.sleep(1)
 
 
 @functools.cache
@@ -99,12 +112,12 @@ class Deployed:
 
     def move(self, volume: str, target: str) -> None:
         for node in set(self.labelled(self.pin(volume))) - {target}:
-            run("docker", "node", "update", f"--label-rm={self.pin(volume)}", node)
-        run("docker", "node", "update", f"--label-add={self.pin(volume)}=true", target)
+            update("node", f"--label-rm={self.pin(volume)}", node)
+        update("node", f"--label-add={self.pin(volume)}=true", target)
 
     def mark(self, value: str) -> None:
         for node in self.labelled(self.label):
-            run("docker", "node", "update", f"--label-add={self.label}={value}", node)
+            update("node", f"--label-add={self.label}={value}", node)
 
     def scale_to_zero(self) -> dict[str, str]:
         """Returns each service's earlier number of replicas, which a label keeps for later calls."""
@@ -114,7 +127,7 @@ class Deployed:
             if count := spec["Labels"].get(REPLICAS) or replicas:
                 counts[spec["Name"]] = str(count)
             if replicas:
-                run(*UPDATE, "--replicas=0", f"--label-add={REPLICAS}={count}", spec["Name"])
+                update(*SERVICE, "--replicas=0", f"--label-add={REPLICAS}={count}", spec["Name"])
         return counts
 
     def hold(self) -> None:
@@ -127,7 +140,7 @@ class Deployed:
         counts = self.scale_to_zero()
         self.mark("true")
         for name, count in counts.items():
-            run(*UPDATE, f"--replicas={count}", f"--label-rm={REPLICAS}", name)
+            update(*SERVICE, f"--replicas={count}", f"--label-rm={REPLICAS}", name)
 
     def starting(self) -> list[str]:
         """The services that lack replicas. Docker's own count includes the tasks of a node that is down."""
