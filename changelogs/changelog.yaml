@@ -32,6 +32,7 @@ releases:
         - A failed release prints the output of the container that crashed, not of a later one that never started.
         - The rotation of ``consul_tokens``, and of ``all``, no longer fails on hosts with Ollama. A repeated run no longer deletes the tokens that Patroni and DNS use.
         - The rotation of ``all`` no longer gives Patroni new passwords before PostgreSQL has them, and that of ``consul_tokens`` is refused if it would.
+        - Restores, deployments and drains no longer fail with "update out of sequence" when Swarm has changed only the status of a node or service.
         - A deployment spreads an application's replicas if they all share a node, as they may after a host was down.
         - A recovery that is rejected no longer stops another operator's run.
         - A backup that is dated in the future no longer counts as the newest.
@@ -114,6 +115,8 @@ releases:
         - base - the role keeps a running time service, accepts ``base_time_servers``, and verifies the clock.
         - new_inventory - new options for SSH addresses, a bastion and a Kong pair. Three or more hosts always get monitoring.
         - swarm - ``swarm_heartbeat_seconds`` sets how long a stalled host keeps its containers.
+      breaking_changes:
+        - Preflight rejects more inventories, the default versions change, and some requests now get 400 or 429. The upgrade notes list each case.
       security_fixes:
         - If a role's variable was invalid, Ansible's error showed secrets such as the Consul management token. Rotate those that are in saved logs.
         - pki - a new CA key is encrypted in the PKCS8 format, which slows down guessing its passphrase. Existing keys stay as they are.

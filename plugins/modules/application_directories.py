@@ -69,6 +69,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine impo
     CONNECTION_ARGUMENTS,
     Engine,
     no_swarm_yet,
+    update_spec,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.managed import Cluster, ServiceError
 from ansible_collections.sutazai.platform.plugins.module_utils.volumes import directories, moves
@@ -106,8 +107,9 @@ def copy(engine: Engine, volume: directories.Volume) -> None:
 
 def unpin(engine: Engine, volume: directories.Volume) -> None:
     for node in moves.holders(volume, engine.get("/nodes")):
-        del node["Spec"]["Labels"][pins.label(volume["application"], volume["docker_name"])]
-        engine.request("POST", f"/nodes/{node['ID']}/update?version={node['Version']['Index']}", node["Spec"])
+        labels = dict(node["Spec"]["Labels"])
+        del labels[pins.label(volume["application"], volume["docker_name"])]
+        update_spec(engine, f"/nodes/{node['ID']}", node, {**node["Spec"], "Labels": labels})
 
 
 def run(given: Mapping[str, Any], check_mode: bool) -> dict[str, Any]:

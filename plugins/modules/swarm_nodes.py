@@ -107,6 +107,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine impo
     Engine,
     EngineRefused,
     EngineUnreachable,
+    update_spec,
 )
 
 
@@ -118,7 +119,7 @@ def set_heartbeat(engine: Engine, seconds: int, check_mode: bool) -> list[str]:
     if not check_mode:
         # Docker replaces the whole spec, so the request repeats all other settings.
         spec = {**swarm["Spec"], "Dispatcher": {"HeartbeatPeriod": seconds * 10**9}}
-        engine.request("POST", f"/swarm/update?version={swarm['Version']['Index']}", spec)
+        update_spec(engine, "/swarm", swarm, spec)
     return [f"the heartbeat interval changes from {current:g} s to {seconds} s"]
 
 
@@ -155,11 +156,10 @@ def main() -> None:
     result: dict[str, Any] = {"changed": False, "updates": []}
 
     def update(to: list[model.Wanted]) -> list[str]:
-        nodes = [model.node_of(answer) for answer in engine.get("/nodes")]
-        updates = model.plan_updates(nodes, to, module.params["label_prefix"])
+        seen = {answer["ID"]: answer for answer in engine.get("/nodes")}
+        updates = model.plan_updates(list(map(model.node_of, seen.values())), to, module.params["label_prefix"])
         for each in updates if not module.check_mode else ():
-            # The engine refuses a version that somebody else has replaced meanwhile: nothing is overwritten unseen.
-            engine.request("POST", f"/nodes/{each.node.id}/update?version={each.node.version}", each.spec)
+            update_spec(engine, f"/nodes/{each.node.id}", seen[each.node.id], each.spec)
         return [each.why for each in updates]
 
     try:

@@ -90,6 +90,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine impo
     Engine,
     EngineRefused,
     EngineUnreachable,
+    update_spec,
 )
 
 
@@ -112,10 +113,8 @@ class Removal:
         return model.node_of(self.engine.get(f"/nodes/{node_id}"))
 
     def update(self, node: model.Node, **changes: str) -> None:
-        """With the version that was read just now: the engine refuses one that somebody else has replaced meanwhile."""
-        now = self.node(node.id)
-        spec = {"Role": now.role, "Availability": now.availability, "Labels": now.labels, **changes}
-        self.engine.request("POST", f"/nodes/{now.id}/update?version={now.version}", spec)
+        seen = self.engine.get(f"/nodes/{node.id}")
+        update_spec(self.engine, f"/nodes/{node.id}", seen, {**seen["Spec"], **changes})
 
     def empty(self, leaving: list[model.Node], settle_seconds: int) -> None:
         busy = [node for node in leaving if node.availability != "drain"]

@@ -9,7 +9,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.sutazai.platform.plugins.module_utils.recovery import host
 from ansible_collections.sutazai.platform.plugins.module_utils.recovery.model import Cluster, Plan, Step
-from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import Engine
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import Engine, update_spec
 
 SOCKET = "/run/docker.sock"
 MANAGER_PORT = 2377
@@ -67,7 +67,9 @@ def forget(module: AnsibleModule, addresses: list[str]) -> None:
 
 def _remove(module: AnsibleModule, node_id: str) -> None:
     if _is_raft_member(node_id):
-        host.run(module, "docker", "node", "demote", node_id)
+        engine, path = Engine(SOCKET), f"/nodes/{node_id}"
+        node = engine.get(path)
+        update_spec(engine, path, node, {**node["Spec"], "Role": "worker"})
         host.wait_until(lambda: not _is_raft_member(node_id), f"{node_id} is still a manager. Check `docker node ls`.")
     host.run(module, "docker", "node", "rm", "--force", node_id)
 

@@ -23,6 +23,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm import (
     stopped,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import service as model
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import update_spec
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.history import History
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.managed import (
     Change,
@@ -382,8 +383,7 @@ class Deployment:
             if after == _labels(node):
                 continue
             if not self.check_mode:
-                path = f"/nodes/{node['ID']}/update?version={node['Version']['Index']}"
-                self.engine.request("POST", path, {**node["Spec"], "Labels": after})
+                update_spec(self.engine, f"/nodes/{node['ID']}", node, {**node["Spec"], "Labels": after})
             self._show(f"labels of {pins.hostname(node)}", _labels(node), after)
 
     def _show(self, header: str, before: Json, after: Json) -> None:

@@ -7,6 +7,7 @@ import http.client
 import json
 import os
 import socket
+import time
 from collections.abc import Mapping
 from typing import Any
 from urllib.error import HTTPError, URLError
@@ -19,6 +20,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm.state impor
 API = "http://localhost"
 # What Debian 12's engine (20.10) speaks, the oldest here. Newer ones speak it too, until they no longer do: Docker 29 begins with 1.44.
 OLDEST_VERSION = (1, 41)
+UPDATE_ATTEMPTS = 10
 IPVS_PATHS = ("proc/net/ip_vs", "sys/module/ip_vs")
 CONNECTION_ARGUMENTS = {"socket": {"type": "path", "default": "/run/docker.sock"}}
 
@@ -112,10 +114,26 @@ def tasks_of(engine: Engine, service_id: str) -> list[dict[str, Any]]:
     return list(engine.get(f"/tasks?{_filters(service=[service_id])}") or [])
 
 
+def update_spec(engine: Engine, path: str, seen: Mapping[str, Any], spec: Mapping[str, Any], **options: Any) -> None:
+    """Replaces the specification of a node, a service or the Swarm, unless another client has changed it since `seen`.
+
+    Swarm also rejects the request after it has changed only the object's status. The request is then repeated.
+    """
+    current = seen
+    for remaining in reversed(range(UPDATE_ATTEMPTS)):
+        try:
+            engine.request("POST", f"{path}/update?version={current['Version']['Index']}", spec, **options)
+            return
+        except EngineRefused as refused:
+            if not remaining or "out of sequence" not in str(refused):
+                raise
+            time.sleep(0.5)  # this manager's copy may lag behind the leader's
+            if (current := engine.get(path))["Spec"] != seen["Spec"]:
+                raise
+
+
 def resize(engine: Engine, service: Mapping[str, Any], replicas: int) -> None:
-    """The engine refuses a version that somebody else has replaced meanwhile: nothing is overwritten unseen."""
-    path = f"/services/{service['ID']}/update?version={service['Version']['Index']}"
-    engine.request("POST", path, with_replicas(service["Spec"], replicas))
+    update_spec(engine, f"/services/{service['ID']}", service, with_replicas(service["Spec"], replicas))
 
 
 class _Connection(http.client.HTTPConnection):

@@ -20,6 +20,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine impo
     EngineRefused,
     find_service,
     has_ipvs,
+    update_spec,
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.image import login
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.removal import FINISHED
@@ -291,9 +292,7 @@ class Service:
         return stored
 
     def _update(self, present: Json, spec: Json) -> None:
-        # Docker rejects an outdated version, so another client's change is never overwritten.
-        path = f"/services/{present['ID']}/update?version={present['Version']['Index']}"
-        self.engine.request("POST", path, spec, headers=self._login)
+        update_spec(self.engine, f"/services/{present['ID']}", present, spec, headers=self._login)
 
     def roll_back(self, present: Json) -> bool:
         """Ends an unfinished update, if its policy is to roll back. Swarm itself waits forever for a task that fits on no node."""

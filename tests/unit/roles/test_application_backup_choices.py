@@ -128,10 +128,12 @@ def test_the_exporter_reports_the_time_of_the_backup(restoring, tmp_path):
 
 
 def test_a_held_service_has_no_replicas_and_keeps_its_number_through_a_second_restore(restoring, monkeypatch):
-    mode, labels = {"Replicas": 3}, {}
+    mode, labels, conflicts = {"Replicas": 3}, {}, ["docker failed: update out of sequence"]
     service = {"Spec": {"Name": "shop_api", "TaskTemplate": {}, "Labels": labels, "Mode": {"Replicated": mode}}}
 
     def docker(*arguments):
+        if "update" in arguments and conflicts:
+            raise restoring.swarm.Problem(conflicts.pop())
         options = dict(each.split("=", 1) for each in arguments if "=" in each)
         mode["Replicas"] = int(options.get("--replicas", mode["Replicas"]))
         labels.update([options["--label-add"].split("=")] if "--label-add" in options else [])

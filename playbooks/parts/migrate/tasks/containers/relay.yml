@@ -29,6 +29,10 @@
     {{ __migration_target.services | rejectattr('swarm.mode', 'eq', 'job') | map(attribute='swarm.name')
        | reject('in', __migration_services.stopped_services) }}
   timeout: 900
+  register: __migration_restart
+  until: "'out of sequence' not in __migration_restart.stderr | default('')" # Swarm changed the service's status meanwhile
+  retries: 5
+  delay: 1
   changed_when: true
   when: not __migration_back and migration_step.name == 'relay' and __migration_relays | length > 0
 

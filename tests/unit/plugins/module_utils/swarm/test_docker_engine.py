@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import os
+from contextlib import nullcontext
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.sutazai.platform.plugins.module_utils.common.http_api import Response
@@ -56,3 +58,22 @@ def test_the_version_is_asked_once_and_before_anything_else(monkeypatch):
     engine.get("/info")
     engine.get("/nodes")
     assert asked == [f"http://localhost{path}" for path in ("/version", "/v1.44/info", "/v1.44/nodes")]
+
+
+@pytest.mark.parametrize(
+    ("role", "conflicts", "versions"), [("worker", 2, [1, 2, 3]), ("manager", 1, [1]), ("worker", 99, range(1, 11))]
+)
+def test_an_update_is_repeated_only_while_the_specification_is_unchanged(monkeypatch, role, conflicts, versions):
+    def request(_method, path, _spec):
+        sent.append(path)
+        if len(sent) <= conflicts:
+            raise docker_engine.EngineRefused(500, "rpc error: code = Unknown desc = update out of sequence")
+
+    monkeypatch.setattr(docker_engine.time, "sleep", lambda _seconds: None)
+    sent, seen = [], {"Version": {"Index": 1}, "Spec": {"Role": "worker"}}
+    swarm = SimpleNamespace(
+        request=request, get=lambda _: {"Version": {"Index": len(sent) + 1}, "Spec": {"Role": role}}
+    )
+    with nullcontext() if len(versions) > conflicts else pytest.raises(docker_engine.EngineRefused):
+        docker_engine.update_spec(swarm, "/nodes/a", seen, {"Availability": "drain"})
+    assert sent == [f"/nodes/a/update?version={version}" for version in versions]
