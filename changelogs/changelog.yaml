@@ -32,6 +32,7 @@ releases:
         - A failed release prints the output of the container that crashed, not of a later one that never started.
         - The rotation of ``consul_tokens``, and of ``all``, no longer fails on hosts with Ollama. A repeated run no longer deletes the tokens that Patroni and DNS use.
         - The rotation of ``all`` no longer gives Patroni new passwords before PostgreSQL has them, and that of ``consul_tokens`` is refused if it would.
+        - A search of agent memory no longer returns outdated passages from a former PostgreSQL leader that wakes up from a freeze.
         - Restores, deployments and drains no longer fail with "update out of sequence" when Swarm has changed only the status of a node or service.
         - A deployment spreads an application's replicas if they all share a node, as they may after a host was down.
         - A recovery that is rejected no longer stops another operator's run.

@@ -186,9 +186,11 @@ def test_only_a_large_memory_gets_and_uses_an_index(memory_server, pooled):
     assert (maintain(), maintain()) == (["dropped the index passages_hnsw_1"], [])
 
 
-def test_a_failover_loses_no_acknowledged_passage(memory_server):
+@pytest.fixture
+def pair(memory_server):
+    """A primary with one passage, its synchronous standby, and the addresses of both."""
     servers = [postgresql_server.Server(memory_server.server.programs) for _ in range(2)]
-    with contextlib.ExitStack() as stack, ThreadPoolExecutor(2) as pool:
+    with contextlib.ExitStack() as stack:
         for server in servers:
             stack.callback(server.stop)
         primary, standby = MemoryServer(servers[0]), servers[1]
@@ -204,7 +206,17 @@ def test_a_failover_loses_no_acknowledged_passage(memory_server):
         primary.sql("SELECT pg_reload_conf()")
         wait_for(lambda: primary.sql("SELECT FROM pg_stat_replication WHERE sync_state = 'sync'"), "no standby")
         store(strict, "agent", {"replicated": [1, 0]})
+        yield primary, standby, nodes
 
+
+def promote(standby):
+    with postgresql_server.connect(standby.login()) as connection:
+        connection.execute("SELECT pg_promote()")
+
+
+def test_a_failover_loses_no_acknowledged_passage(pair):
+    primary, standby, nodes = pair
+    with ThreadPoolExecutor(2) as pool:
         memory, acknowledged, wanted = memory_of(primary.settings(nodes=nodes)), ["replicated"], [math.inf]
 
         def write():
@@ -216,13 +228,27 @@ def test_a_failover_loses_no_acknowledged_passage(memory_server):
         try:
             wait_for(lambda: len(acknowledged) > 20, "nothing is stored")
             primary.server.kill()
-            with postgresql_server.connect(standby.login()) as connection:
-                connection.execute("SELECT pg_promote()")
+            promote(standby)
         finally:
             wanted[0] = len(acknowledged) + 20
         for writer in writers:
             writer.result()
         assert sorted(ids(memory, "agent", limit=10**6)) == sorted(acknowledged)
+
+
+def test_a_replaced_primary_answers_no_search(pair):
+    primary, standby, nodes = pair
+    reader, writer = (memory_of(primary.settings(nodes=nodes)) for _ in range(2))
+    assert ids(reader, "agent") == ["replicated"]  # its connection stays open
+    promote(standby)
+    store(writer, "agent", {"later": [0, 1]})
+    with ThreadPoolExecutor(1) as pool:
+        search, waiting = pool.submit(ids, reader, "agent"), "SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
+        try:
+            wait_for(lambda: search.done() or primary.sql(waiting), "the search neither ends nor waits")
+        finally:
+            primary.server.kill()
+        assert search.result() == ["replicated", "later"]
 
 
 def test_other_users_cannot_read_the_memory(empty_memory):

@@ -149,7 +149,7 @@ class Life(Ledger):
     def check(self) -> float:
         """Fails if an acknowledged record is missing. Returns a time before which all records were found."""
         began = time.time()
-        assert self.losses() == {}
+        assert not (losses := self.losses()), f"These acknowledged records are missing: {losses}"
         return began
 
     def forget(self, since: float, *names: str) -> None:

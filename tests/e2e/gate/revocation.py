@@ -6,7 +6,17 @@ import time
 from tests.e2e.gate.application import SETTINGS, SHOP, new_release, served
 from tests.e2e.gate.team import replace_key, status, statuses
 from tests.e2e.ledger import eventually
-from tests.e2e.small_lab import HOSTS, docker, killed, on_host, play, refused, wait_until_healthy, wait_until_settled
+from tests.e2e.small_lab import (
+    HOSTS,
+    docker,
+    killed,
+    leader,
+    on_host,
+    play,
+    refused,
+    wait_until_healthy,
+    wait_until_settled,
+)
 from tests.paced import Paced
 
 #: Ansible's default. The lab would wait 120 s for a host that does not respond.
@@ -56,7 +66,7 @@ def test_a_revocation_and_a_release_while_a_host_is_off(ledger):
 
 
 def test_a_frozen_host_never_accepts_the_revoked_key(ledger):
-    down = HOSTS[1]
+    down = leader("PostgreSQL")  # the ledger's searches must not see its outdated rows
     with contextlib.ExitStack() as stack:
         docker("pause", down)
         try:

@@ -20,12 +20,13 @@ T = TypeVar("T")
 PAUSE_SECONDS = 0.25
 STATEMENT_SECONDS = 60
 BEGIN_READ: LiteralString = "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"
-BEGIN_WRITE: LiteralString = "BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL synchronous_commit = on"
+BEGIN_WRITE: LiteralString = "BEGIN ISOLATION LEVEL READ COMMITTED"
 # PgBouncer keeps a client's connection when its server becomes a standby, so every transaction checks the server.
 STATE: LiteralString = "SELECT pg_is_in_recovery(), current_setting('synchronous_standby_names') <> ''"
 # A commit waits for the standby only if it wrote WAL. A repeated deletion writes none, although the first one may not be replicated yet.
-COMMIT_WRITE: LiteralString = (
-    "SELECT pg_logical_emit_message(true, 'sutazai_memory', ''); SET LOCAL statement_timeout = 0; COMMIT"
+COMMIT_WITH_STANDBY: LiteralString = (
+    "SELECT pg_logical_emit_message(true, 'sutazai_memory', ''); "
+    "SET LOCAL synchronous_commit = on; SET LOCAL statement_timeout = 0; COMMIT"
 )
 
 
@@ -41,13 +42,16 @@ class Database:
         self._nodes = [host_and_port(node, "SUTAZAI_MEMORY_NODES") for node in settings.nodes]
         self._idle: list[Connection] = []
 
-    def read(self, work: Callable[[Connection], T]) -> T:
-        """Runs `work` on one snapshot."""
-        return self._retried(work, writes=False)
+    def read(self, work: Callable[[Connection], T], confirm: bool = False) -> T:
+        """Runs `work` on one snapshot. With `confirm`, it also waits for the synchronous standby, if there is one.
+
+        After a freeze, a replaced primary still responds for some seconds, but no standby confirms its commits.
+        """
+        return self._retried(work, writes=False, confirm=confirm)
 
     def write(self, work: Callable[[Connection], T]) -> T:
         """Returns after the synchronous standby has the commit. `work` may run again after it was committed."""
-        return self._retried(work, writes=True)
+        return self._retried(work, writes=True, confirm=True)
 
     def close(self) -> None:
         with contextlib.suppress(IndexError):
@@ -89,14 +93,14 @@ class Database:
             raise
         return connection
 
-    def _retried(self, work: Callable[[Connection], T], writes: bool) -> T:
+    def _retried(self, work: Callable[[Connection], T], writes: bool, confirm: bool) -> T:
         until = time.monotonic() + self._settings.patience_seconds
         while True:
             reused = None
             with contextlib.suppress(IndexError):
                 reused = self._idle.pop()
             try:
-                return self._transaction(reused or self.connect(), work, writes)
+                return self._transaction(reused or self.connect(), work, writes, confirm)
             except psycopg.Error as error:
                 if not is_temporary(error):
                     # The error's details would contain the passage.
@@ -109,15 +113,15 @@ class Database:
                     raise Unavailable(f"the memory database is unavailable: {str(error).strip()}") from None
             time.sleep(PAUSE_SECONDS)
 
-    def _transaction(self, connection: Connection, work: Callable[[Connection], T], writes: bool) -> T:
+    def _transaction(self, connection: Connection, work: Callable[[Connection], T], writes: bool, confirm: bool) -> T:
         needs_standby = writes and self._settings.require_standby
         begin = sql.SQL("{}; SET LOCAL statement_timeout = {}; {}").format(
             sql.SQL(BEGIN_WRITE if writes else BEGIN_READ), STATEMENT_SECONDS * 1000, sql.SQL(STATE)
         )
         try:
-            _check_server(connection.execute(begin), needs_standby)
+            has_standby = _check_server(connection.execute(begin), needs_standby)
             result = work(connection)
-            connection.execute(COMMIT_WRITE if writes else "COMMIT")
+            connection.execute(COMMIT_WITH_STANDBY if writes or (confirm and has_standby) else "COMMIT")
             if needs_standby:
                 # Patroni releases waiting commits when it gives up the last standby.
                 _check_server(connection.execute(STATE), needs_standby)
@@ -133,7 +137,8 @@ def is_temporary(error: psycopg.Error) -> bool:
     return isinstance(error, kinds) and not is_hopeless(error)
 
 
-def _check_server(cursor: psycopg.Cursor[Any], needs_standby: bool) -> None:
+def _check_server(cursor: psycopg.Cursor[Any], needs_standby: bool) -> bool:
+    """Returns whether the primary has a synchronous standby. Raises an error if the server is not suitable."""
     while cursor.nextset():
         pass
     ((is_standby, has_standby),) = cursor.fetchall()
@@ -141,3 +146,4 @@ def _check_server(cursor: psycopg.Cursor[Any], needs_standby: bool) -> None:
         raise psycopg.OperationalError("the server is not the primary")
     if needs_standby and not has_standby:
         raise psycopg.OperationalError("the primary has no synchronous standby")
+    return bool(has_standby)

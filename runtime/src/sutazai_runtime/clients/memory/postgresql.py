@@ -78,7 +78,7 @@ class PostgresqlMemory:
             self.database.write(lambda connection: upsert(connection, tenant_id, agent_id, model, rows))
 
     def search(self, tenant_id: int, agent_id: str, vector: Sequence[float], limit: int, model: str) -> list[Found]:
-        """The nearest first."""
+        """Returns the nearest passages first. It sees every write and deletion that was acknowledged before the call."""
         wanted = encoding.normalized(vector)
 
         def work(connection: Connection) -> list[Found]:
@@ -89,7 +89,7 @@ class PostgresqlMemory:
             _check_compatible(agent_id, stored_model, dimensions, model, [wanted])
             return nearest(connection, memory_id, wanted, limit, uses_pgvector(connection, dimensions), indexed)
 
-        return self.database.read(work)
+        return self.database.read(work, confirm=True)
 
     def forget(self, tenant_id: int, agent_id: str) -> None:
         self.database.write(functools.partial(_delete, tenant_id, agent_id))
