@@ -7,7 +7,7 @@ import pytest
 from ansible_collections.sutazai.platform.plugins.module_utils.failover.timeline import describe
 
 from tests.e2e.gate.life import DIRECTORY
-from tests.e2e.small_lab import HOSTS, LAB, killed, leader, play, wait_until_settled
+from tests.e2e.small_lab import HOSTS, LAB, killed, leader, on_host, play, wait_until_settled
 
 HOLD_SECONDS = 40
 
@@ -25,11 +25,13 @@ def test_partial_faults_lose_nothing(ledger):
     """Gaps depend on the machine, so they are reported and not judged. The probe never starts under Mitogen."""
     database, address = leader("PostgreSQL"), leader("address")
     other, third = [host for host in HOSTS if host != database]
+    # Swarm moves no API server back to a host that has returned.
+    serving = next(host for host in HOSTS if on_host(host, "docker ps --quiet --filter=name=ai-agent").strip())
     faults = [
         {"fault": "stop_unit", "host": address, "unit": "haproxy"},
         {"fault": "pause_process", "host": leader("Redis"), "unit": "redis-server"},
         {"fault": "kill_process", "host": other, "unit": "rabbitmq-server", "hold_seconds": 10},
-        {"fault": "pause_containers", "host": third, "hold_seconds": 20},
+        {"fault": "pause_containers", "host": serving, "hold_seconds": 20},
         {"fault": "cut_link", "host": database, "peer": other},
         {"fault": "one_way_loss", "host": other, "peer": third},
         {"fault": "isolate_host", "host": database},
