@@ -36,11 +36,13 @@ def test_hosts_that_still_run_are_not_recovered(ledger):
     ledger.notes |= {"lost": lost, "survivor": survivor}
 
 
-def test_the_plan_names_the_losses_and_the_recovery_follows_it(idle_ledger):
+def test_the_plan_names_the_losses_and_the_recovery_follows_it(idle_ledger, platform):
     make_hosts()
     survivor, option = idle_ledger.notes["survivor"], f"-erecover_lost_hosts={','.join(idle_ledger.notes['lost'])}"
     if not (plan := idle_ledger.notes.get("plan")):
         plan = idle_ledger.notes["plan"] = play("recover", option, fails=True)
     assert f"Transactions that {survivor} had not received" in plan and f"For shop, {survivor} is promoted" in plan
-    play("recover", option, "-e", re.findall(r"recover_confirm=recover-\w{8}", plan)[-1])
+    has_backups = survivor in [node.name for node in platform.group("backup")]
+    consent = [] if has_backups else ["-eoffsite_take_over=postgresql,applications"]  # as the manual asks
+    play("recover", option, *consent, "-e", re.findall(r"recover_confirm=recover-\w{8}", plan)[-1])
     del idle_ledger.notes["plan"]
