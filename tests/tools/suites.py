@@ -148,7 +148,7 @@ SUITES = {
         (*dependencies.SERVERS, "patroni", "python3-pysyncobj", "docker-registry", "skopeo"),
     ),
     "runtime": Suite(
-        "Loopback: the processes of the agent, the workers, the autoscaler and the Redis copier; agent frameworks",
+        "Loopback: the processes of the API server, the workers, the autoscaler and the Redis copier; agent frameworks",
         ("runtime", "roles/rabbitmq", "roles/redis*", "plugins/*redis*", "tests/integration/*_server*.py"),
         LOOPBACK,
         lambda: [stages.runtime_tests(*stages.marked("runtime", "runtime/tests"))],
@@ -173,7 +173,7 @@ SUITES = {
         lambda: [under_load("short certificates renew twice", "renew_twice")],
     ),
     "slow-requests": Suite(
-        "Three hosts: model requests of up to 15 minutes, while the agents, workers and proxies restart",
+        "Three hosts: model requests of up to 15 minutes, while the API servers, workers and proxies restart",
         (*RUNTIME, *roles("celery", "agent", "ollama", part="defaults"), "runtime/tests/slow_model.py", *e2e("slow_")),
         THREE_HOSTS,
         lambda: named_files("slow_requests"),
