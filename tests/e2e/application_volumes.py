@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 from tests.e2e.ledger import eventually
 from tests.e2e.small_lab import IMAGE, LAB, play, set_application
 from tests.e2e.test_applications import containers, get
@@ -13,6 +15,7 @@ FOLDERS = (
     "-e",
     "application=folders backup_component=applications restore_component=applications restore_replace_data=true",
 )
+COMPOSE = "{services: {writer: {volumes: ['notes:/var/tmp']}}, volumes: {notes: {}}}"
 READ = "cat /var/tmp/note; stat -c %u:%a /var/tmp /var/tmp/note"
 IDLE = {"image": IMAGE, "entrypoint": ["sleep", "infinity"], "init": True, "healthcheck": {"disable": True}}
 LOCAL = {"name": "folders", "compose_file": "files/folders/compose.yml", "services": {"writer": IDLE}}
@@ -34,7 +37,7 @@ def run(platform, service: str, command: str) -> list[str]:
 def test_a_local_volume_returns_from_the_bucket_on_another_node(platform, edge):
     (PROJECT / "data/documents").mkdir(parents=True, exist_ok=True)
     (PROJECT / "data/documents/first").write_text("seed\n")
-    (PROJECT / "compose.yml").write_text("{services: {writer: {volumes: ['notes:/var/tmp']}}, volumes: {notes: {}}}")
+    (PROJECT / "compose.yml").write_text(COMPOSE)
     set_application(LOCAL)
     play("applications.yml")
     before = run(platform, "writer", f"echo kept > /var/tmp/note; {READ}")
@@ -90,10 +93,17 @@ def test_no_task_runs_on_a_host_without_the_mount(platform):
     eventually(lambda: run(platform, "reader", "cat /documents/first") == ["seed\nmore\n"] * 3, "all readers")
 
 
-def test_a_restore_returns_the_replicated_files(platform):
+def test_the_last_backup_of_an_abandoned_volume_restores_the_replicated_files(platform):
     play("backup.yml", *FOLDERS)
+    (PROJECT / "compose.yml").write_text(COMPOSE.replace("notes", "drafts"))
+    play("applications.yml", "-eabandon_data=folders/volumes/notes")
+    play("backup.yml", *FOLDERS)
+    kept = r"(\w+) manual, complete, kept because later backups may lack data of [\w/., ]*volumes/notes"
+    (moment,) = re.findall(kept, play("restore.yml", *FOLDERS, "--check"))
+    (PROJECT / "compose.yml").write_text(COMPOSE)
+    play("applications.yml", "-eabandon_data=folders/volumes/drafts")
     assert run(platform, "writer", "rm /var/tmp/note; echo wrong | tee /data/documents/later") == ["wrong\n"]
-    play("restore.yml", *FOLDERS)
+    play("restore.yml", *FOLDERS, f"-erestore_from={moment}")
     assert run(platform, "writer", "cat /var/tmp/note") == ["kept\n"]
     assert run(platform, "reader", "cat /documents/*") == ["seed\nmore\n"] * 3
 
