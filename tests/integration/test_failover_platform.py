@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import dataclasses
 import json
 import shutil
 import subprocess
@@ -10,6 +9,7 @@ import sys
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
+import psycopg
 import pytest
 from ansible_collections.sutazai.platform.plugins.module_utils.failover.edge import Client, Edge, RequestFailed
 from ansible_collections.sutazai.platform.plugins.module_utils.failover.faults import plan
@@ -103,22 +103,24 @@ def test_each_kind_of_lost_write_is_found(api):
 
 
 def test_the_ledger_of_the_end_to_end_tests_finds_each_kind_of_lost_write(api, database, monkeypatch):
-    for pause in ("PAUSE_SECONDS", "MEMORY_PAUSE_SECONDS", "PATIENCE_SECONDS"):
-        monkeypatch.setattr(ledger, pause, 0.3)
-    clients = ledger.Ledger(Edge(api.address, api.ca_file, KEY), ["127.0.0.1"], "", memory=True)
-    login = {"port": database.port, "user": "tester", "database": "postgres", "ca_file": ""}
-    clients.table.settings = dataclasses.replace(clients.table.settings, **login)
+    monkeypatch.setattr(ledger, "PATIENCE_SECONDS", 0.3)
+    login = f"host=127.0.0.1 port={database.port} user=tester dbname=postgres"
+    monkeypatch.setattr(ledger.Ledger, "database", lambda _self: psycopg.connect(login, autocommit=True))
+    clients = ledger.Ledger(Edge(api.address, api.ca_file, KEY), [], {}, memory=True)
+    for store in clients.stores.values():
+        store.pause = 0.3
     with clients:
         clients.wait_for_service()
-    clients.insert_row()
-    database.sql(f"create table agent_data as select unnest(array{list(clients.accepted)}) as task_id")
+    database.sql(f"create table agent_data as select unnest(array{[each['task_id'] for each in api.history]}) task_id")
     assert (clients.losses(), clients.failed) == ({}, [])
-    assert clients.figures()["tasks acknowledged"] == len(api.history)
-    task = min(clients.accepted)
+    last = {name: max(store.acknowledged) for name, store in clients.stores.items()}
+    task, response = map(clients.client.task_id, (2 * last["tasks"], 2 * last["responses"] + 1))
     api.without_result.append(task)
-    del api.passages[0]
-    database.sql(f"delete from agent_data where task_id = '{task}'; delete from {clients.table.table} where number = 1")
-    assert clients.losses() == {"results": [task], "history rows": [task], "rows": [1], "passages": [0]}
+    del api.passages[-1]
+    database.sql(f"delete from agent_data where task_id = '{response}'")
+    database.sql(f"delete from ledger where number = {last['rows']}")
+    clients.stores["searches"].once()
+    assert clients.losses() == {name: [number] for name, number in (last | {"searches": last["passages"]}).items()}
 
 
 def test_an_abandoned_probe_stops_and_erases_its_tenant(api):
