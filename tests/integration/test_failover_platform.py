@@ -113,6 +113,7 @@ def test_the_ledger_of_the_end_to_end_tests_finds_each_kind_of_lost_write(api, d
         clients.wait_for_service()
     database.sql(f"create table agent_data as select unnest(array{[each['task_id'] for each in api.history]}) task_id")
     assert (clients.losses(), clients.failed) == ({}, [])
+    assert len(clients.stores["tasks"].acknowledged) + len(clients.stores["responses"].acknowledged) == len(api.history)
     last = {name: max(store.acknowledged) for name, store in clients.stores.items()}
     task, response = map(clients.client.task_id, (2 * last["tasks"], 2 * last["responses"] + 1))
     api.without_result.append(task)
