@@ -78,6 +78,15 @@
       sutazai.platform.uninstall:
         only_stop: ["*.timer", "*-watchdog.*", keepalived.*, haproxy.*, "celery-worker@*", sutazai-autoscaler*, docker.*]
 
+    # The next installation starts Docker before it installs this script.
+    - name: Remove the applications' stale bridges from Docker's data
+      ansible.builtin.command:
+        cmd: /usr/bin/python3 -I /usr/local/lib/sutazai/forget-bridges /etc/docker/daemon.json
+        removes: /usr/local/lib/sutazai/forget-bridges
+      register: __uninstall_bridges
+      changed_when: __uninstall_bridges.stdout.startswith('Removed')
+      failed_when: false # as at each start of Docker, which logs the reason
+
     - name: Stop PostgreSQL while the backup repositories accept its last WAL
       sutazai.platform.uninstall:
         only_stop: [patroni.*]

@@ -111,6 +111,9 @@ LEFT_RUNNING = """ss -Hltnp | grep -v -e sshd -e systemd -e 127.0.0.11:; nft lis
     systemctl list-units --plain --no-legend --state=failed,not-found | grep -v ' inactive '
     grep -rls 'Ansible managed' /etc/systemd /etc/sysctl.d /etc/apt /usr/local; ls /etc/ssl/certs | grep sutazai
     grep -i -e consul -e sutazai /etc/hosts /etc/resolv.conf; true"""
+# Docker's shutdown sometimes leaves the record of a bridge in its database.
+LEAVE_A_BRIDGE = """cd /var/lib/docker/network/files && ip -brief link | grep -q ^app- && cp local-kv.db /tmp &&
+    systemctl stop docker.socket docker.service && cp /tmp/local-kv.db . && echo left"""
 
 
 def test_an_uninstallation_keeps_the_data_for_the_next_installation():
@@ -119,6 +122,7 @@ def test_an_uninstallation_keeps_the_data_for_the_next_installation():
         ledger.wait_for_service()
     refused = captured("uninstall.yml")
     assert refused.returncode and "Keep this data:" in refused.stdout
+    assert small_lab.on_host(FIRST, LEAVE_A_BRIDGE) == "left\n"
     assert uninstall() != {"0"}
     assert on_every_host(LEFT_RUNNING) == set()
     assert uninstall() == {"0"}
