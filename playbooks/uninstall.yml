@@ -85,7 +85,8 @@
         removes: /usr/local/lib/sutazai/forget-bridges
       register: __uninstall_bridges
       changed_when: __uninstall_bridges.stdout.startswith('Removed')
-      failed_when: false # as at each start of Docker, which logs the reason
+      # A database with an unknown layout must not prevent the uninstallation.
+      failed_when: __uninstall_bridges.rc != 0 and ' was not changed' not in __uninstall_bridges.stderr
 
     - name: Stop PostgreSQL while the backup repositories accept its last WAL
       sutazai.platform.uninstall:
