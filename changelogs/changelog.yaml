@@ -38,6 +38,7 @@ releases:
         - A recovery that is rejected no longer stops another operator's run.
         - A backup that is dated in the future no longer counts as the newest.
         - After ``uninstall`` with kept data, applications no longer fail with "network ... exists" in the next installation.
+        - A repeated ``upgrade_debian`` waits for the installation that an interrupted run began, instead of failing while apt replaces Python.
         - During a migration, a backfill no longer closes the active PostgreSQL server, and an interrupted switch opens a server only after it has caught up.
         - The owner's ``pg_dump`` works during a migration, and restores without the write fence.
         - Migrated volumes also return with rsync 3.2.7-1+deb12u6. The Redis forecast uses the current write rate.

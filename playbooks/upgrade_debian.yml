@@ -3,6 +3,8 @@
 # Without upgrade_debian_confirm, the playbook only checks the platform. If it fails or is interrupted, run it again.
 #   -e upgrade_debian_confirm=prod                    the value of platform_name
 #   -e upgrade_debian_reboot_timeout_seconds=900      how long to wait for a host to boot
+- name: Wait for an interrupted installation
+  ansible.builtin.import_playbook: parts/debian/wait.yml
 - name: Check the controller's keys
   ansible.builtin.import_playbook: parts/check_keys.yml
   vars: {__guard_only_reads: "{{ upgrade_debian_confirm is undefined }}"}

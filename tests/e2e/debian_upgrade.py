@@ -10,6 +10,7 @@ import os
 import signal
 import ssl
 import subprocess
+import threading
 import time
 import uuid
 
@@ -96,6 +97,11 @@ def interrupt_the_installation(platform) -> None:
             os.killpg(run.pid, signal.SIGKILL)
 
 
+def signal_apt(platform, name: str) -> None:
+    for node in platform.nodes.values():
+        node.run(f"pkill -{name} -x 'apt-get|dpkg'; test $? -le 1")
+
+
 def test_the_upgrade_loses_no_acknowledged_write(platform):
     text, nodes = uuid.uuid4().hex, platform.nodes.values()
     stores = application_data(platform, text)
@@ -122,7 +128,9 @@ def test_the_upgrade_loses_no_acknowledged_write(platform):
         try:
             ledger.wait_for_service()
             interrupt_the_installation(platform)
+            signal_apt(platform, "STOP")  # so that it replaces Python and its libraries during the repeated run
             assert "The upgrade to Debian 13 has not finished" in refusal("cache.yml")
+            threading.Timer(15, signal_apt, [platform, "CONT"]).start()
             play("upgrade_debian.yml", CONFIRM)
             ledger.wait_for_service()
         finally:

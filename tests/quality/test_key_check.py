@@ -12,6 +12,7 @@ PLAYBOOKS = CHECKOUT / "playbooks"
 CHECK = PLAYBOOKS / "parts/check_keys.yml"
 FIND_DOWN_HOSTS = PLAYBOOKS / "parts/find_down_hosts.yml"
 SKIPPED_STORES = PLAYBOOKS / "parts/check_skipped_stores.yml"
+WAIT_FOR_APT = PLAYBOOKS / "parts/debian/wait.yml"
 NAMES = sorted(
     str(path.relative_to(PLAYBOOKS).with_suffix(""))
     for path in PLAYBOOKS.rglob("*.yml")
@@ -53,7 +54,7 @@ def only_reads(task: dict[str, Any]) -> bool:
 def changes_nothing(path: Path, play: dict[str, Any]) -> bool:
     tasks = [task for key in ("pre_tasks", "tasks", "post_tasks") for task in play.get(key, [])]
     validates = bool(tasks) and "roles" not in play and all(map(only_reads, tasks))
-    return validates or path in (PLAYBOOKS / "preflight.yml", FIND_DOWN_HOSTS, SKIPPED_STORES)
+    return validates or path in (PLAYBOOKS / "preflight.yml", FIND_DOWN_HOSTS, SKIPPED_STORES, WAIT_FOR_APT)
 
 
 def first_change(name: str) -> tuple[Path, dict[str, Any]]:
