@@ -325,3 +325,28 @@ def test_the_bucket_passes_the_drill_and_replaces_a_lost_repository(shop):
     shop.write("after the upload")
     shop.restore()
     assert shop.state() == state
+
+
+@pytest.mark.skipif(not seaweedfs.PROGRAM, reason="needs SeaweedFS")
+def test_the_bucket_keeps_the_last_backup_of_abandoned_data_until_it_may_expire(shop, monkeypatch):
+    def days_in_the_bucket():
+        (shop.root / "settings.json").write_text(json.dumps(shop.settings))
+        module("upkeep").expire(shop.settings)
+        host.run("upload")
+        uploaded = module("bucket").Applications(host.settings, "applications").repository()
+        return [each.time[6:8] for each in module("bucket").Bucket(uploaded).backups()]
+
+    delete_backups(shop)
+    monkeypatch.setattr(shop, "times", (f"2026020{day}T000000Z" for day in itertools.count(1)))
+    with bucket_server() as bucket:
+        variables = {"groups": {"backup": ["node-1"]}, "applications": [{}], "offsite_keep_daily": 1}
+        host = Host(bucket, "applications", "a", shop.root, **variables)
+        host.create_repository()
+        _first, last = shop.backup(), shop.backup()
+        assert days_in_the_bucket() == ["01", "02"]
+        monkeypatch.delitem(shop.settings["applications"]["shop"]["parts"], "volumes/files")
+        for _day in range(3):
+            shop.backup()
+        assert days_in_the_bucket() == ["02", "04", "05"]
+        monkeypatch.setitem(shop.settings, "expire", {"shop": [last]})
+        assert days_in_the_bucket() == ["04", "05"]
