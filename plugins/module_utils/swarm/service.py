@@ -458,8 +458,17 @@ def failed(tasks: Iterable[Mapping[str, Any]]) -> set[str]:
 
 
 def task_to_report(tasks: Iterable[Mapping[str, Any]]) -> str:
-    """Returns the ID of the newest task whose program failed, or else of the newest with a container. A rejected task has no output."""
-    started = [task for task in tasks if (task["Status"].get("ContainerStatus") or {}).get("ContainerID")]
+    """Returns the ID of the newest task whose program failed, or else of the newest whose container has started.
+
+    A container that never started has no output. Swarm marks its task as failed if a rollback cancels the start.
+    """
+    started = [
+        task
+        for task in tasks
+        if (task["Status"].get("ContainerStatus") or {}).get("ContainerID")
+        and task["Status"]["State"] != "ready"
+        and not task["Status"].get("Err", "").startswith("starting container failed")
+    ]
     started.sort(key=lambda task: (task["Status"]["State"] in ("failed", "complete"), task["Status"]["Timestamp"]))
     return str(started[-1]["ID"]) if started else ""
 

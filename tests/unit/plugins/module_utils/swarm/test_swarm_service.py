@@ -258,3 +258,18 @@ def test_the_reported_task_is_the_one_whose_program_failed():
     ]
     assert model.task_to_report(tasks) == "failed"
     assert model.task_to_report([{"ID": "pending", "Status": {"State": "pending"}}]) == ""
+
+
+@pytest.mark.parametrize(
+    ("ran", "never_started"),
+    [
+        ("failed", {"State": "failed", "Err": "starting container failed: context canceled"}),
+        ("starting", {"State": "ready"}),
+    ],
+)
+def test_a_newer_container_that_never_started_is_not_reported(ran, never_started):
+    tasks = [
+        {"ID": str(time), "Status": {**status, "Timestamp": str(time), "ContainerStatus": {"ContainerID": "c"}}}
+        for time, status in enumerate([{"State": ran}, never_started])
+    ]
+    assert model.task_to_report(tasks) == "0"
