@@ -1,6 +1,7 @@
 # The virtual environment and the lab. The work is done by the Python package in lab/.
 VENV_STAMP := $(VENV)/.made
-LAB = $(BIN)/python -m lab
+# The tests install Docker Compose into the cache, and their labs' applications need it.
+LAB = PATH="$$PATH$(addprefix :,$(lastword $(wildcard $(HOME)/.cache/sutazai-compose-*/bin)))" $(BIN)/python -m lab
 
 $(VENV): $(VENV_STAMP)
 $(VENV_STAMP): requirements.txt requirements-bootstrap.txt lab/bootstrap

@@ -39,6 +39,7 @@ def play(name: str, *arguments: str, lab: settings.Settings = LAB, fails: bool =
     log, began, lines = LAB.directory / f"log/{time.strftime('%Y%m%d-%H%M%S')}-{Path(name).stem}.log", time.time(), []
     pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True}
     command, environment = [*converge.command(lab, name), *arguments], os.environ | converge.environment(lab)
+    print(f"{time.strftime('%T')} {name} is running. Its output is in {log.relative_to(CHECKOUT)}.")
     with log.open("a", 1) as file, subprocess.Popen(command, cwd=CHECKOUT, env=environment, **pipes) as process:
         for line in process.stdout:
             lines.append(line)

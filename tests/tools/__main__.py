@@ -5,6 +5,8 @@ Runs the make target of the same name. tests/README.md describes the targets and
 
 from __future__ import annotations
 
+import contextlib
+import dataclasses
 import itertools
 import os
 import signal
@@ -12,6 +14,9 @@ import sys
 import time
 from collections.abc import Mapping, Sequence
 
+from lab import settings
+from lab.__main__ import exclusive
+from lab.errors import LabError
 from tests.tools import dependencies, gate, molecule, results, stages, suites
 from tests.tools.run import CHECKOUT, Run, run_lanes, run_stage, summary
 
@@ -92,6 +97,20 @@ def run_suites(chosen: Mapping[str, suites.Suite], run: Run) -> None:
                 remove_lab(run)
 
 
+def lab_lock(target: str) -> contextlib.AbstractContextManager[None]:
+    """Returns the lock that keeps a second run from replacing or changing this run's lab."""
+    if target in ("test", "test-due"):
+        named = suites.chosen(os.environ.get("SUITE", "")) or (suites.SUITES if target == "test-due" else {})
+        uses_lab = "gate" in named or any(stages.REMOVE_LAB in suite.setup for suite in named.values())
+        uses_lab &= target == "test" or not enabled("LIST")
+    else:
+        uses_lab = target in ("gate", "ci", "test-all", "e2e")
+    if not uses_lab or os.geteuid():  # without root, the run fails with its own message
+        return contextlib.nullcontext()
+    lab = settings.load(CHECKOUT)
+    return exclusive(dataclasses.replace(lab, name=f"{lab.name}-tests"))  # each step takes the lab's own lock
+
+
 def run_target(target: str, run: Run) -> None:
     named = suites.chosen(os.environ.get("SUITE", "")) if target in ("test", "test-due") else {}
     if target == "test" and not named:
@@ -135,7 +154,10 @@ def main(arguments: list[str]) -> int:
     began = time.monotonic()
     run = Run(keep_going=arguments[0] not in combined or enabled("KEEP_GOING"))
     try:
-        run_target(arguments[0], run)
+        with lab_lock(arguments[0]):
+            run_target(arguments[0], run)
+    except LabError as error:
+        raise SystemExit(f"{error} {error.way_out}") from None
     except KeyboardInterrupt:
         print("\nInterrupted.")
         return 130

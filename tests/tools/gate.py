@@ -71,13 +71,21 @@ def plan(only: Sequence[str], results: Results) -> list[str]:
     return [name for name in STAGES if name in only or (name in pending and (name in FIRST or not only))]
 
 
+def resume_command(only: Sequence[str], planned: Sequence[str], stopped: str) -> str:
+    """Returns the command that runs the rest of the planned stages, and no others."""
+    return "make gate" + f" ONLY={','.join(planned[planned.index(stopped) :])}" * bool(only)
+
+
 def report(results: Results, sources: Mapping[str, str]) -> str:
-    lines = ["| stage | result | time | median load | writes | retried | failed | longest gaps |", "|---" * 8 + "|"]
+    heading = "| stage | result | time | median load | writes | retried | failed twice | longest gaps |"
+    lines = [heading, "|---" * 8 + "|"]
     for name in STAGES:
         if not (result := results.get(name)):
             lines.append(f"| {name} | not run |" + " |" * 6)
             continue
-        outcome = "passed" if result["passed"] else "FAILED"
+        outcome = "passed" if result["passed"] else "interrupted"
+        if result.get("evidence"):
+            outcome = f"FAILED, see {result['evidence']}"
         outcome += ", resumed" * result["resumed"] + ", on other sources" * (result["sources"] != sources[name])
         gaps = sorted(result["gaps"].items(), key=lambda each: -each[1])[:3]
         cells = [name, outcome, duration(result["seconds"]), f"{statistics.median(result['load']):.1f}"]
@@ -91,8 +99,8 @@ def report(results: Results, sources: Mapping[str, str]) -> str:
     return "\n".join(lines)
 
 
-def keep_evidence(name: str, began: float) -> None:
-    """Copies the stage's playbook logs and the hosts' journals, which a later stage may destroy."""
+def keep_evidence(name: str, began: float) -> str:
+    """Copies the stage's playbook logs and the hosts' journals, which a later stage may destroy. Returns their directory."""
     directory = OUTPUT / f"{name}-{time.strftime('%Y%m%d-%H%M%S')}"
     directory.mkdir(parents=True, mode=0o700)
     for log in (*CHECKOUT.glob(".lab/log/*.log"), *CHECKOUT.glob(f".cache/test-logs/gate-{name}.*")):
@@ -102,7 +110,7 @@ def keep_evidence(name: str, began: float) -> None:
         journal = ["docker", "exec", load(CHECKOUT).container(host), "journalctl", f"--since=@{began:.0f}"]
         with (directory / f"{host}.journal").open("wb") as file:
             subprocess.run(journal, stdout=file, stderr=subprocess.STDOUT, check=False)
-    print(f"The stage {name} failed. Its evidence is in {directory.relative_to(CHECKOUT)}. `make gate` resumes there.")
+    return str(directory.relative_to(CHECKOUT))
 
 
 def files(stage: str) -> list[str]:
@@ -138,7 +146,7 @@ def run_one(name: str, result: dict[str, Any], run: Run) -> None:
         result |= {key: result.get(key, 0) + new.get(key, 0) for key in COUNTS}
         result["gaps"] |= {store: max(gap, result["gaps"].get(store, 0)) for store, gap in new.get("gaps", {}).items()}
     if not result["passed"]:
-        keep_evidence(name, began)
+        result["evidence"] = keep_evidence(name, began)
 
 
 def yield_to_the_hosts() -> None:
@@ -175,12 +183,14 @@ def run_gate(only: Sequence[str], sources: Mapping[str, str], run: Run) -> float
             results[name] = {"seconds": 0, "load": [], "gaps": {}, "sources": sources[name]}
         elif results[name]["sources"] != sources[name]:  # its first tests passed on other sources
             results[name]["sources"] = ""
-        results[name] |= {"passed": False, "resumed": resumed}
+        results[name] |= {"passed": False, "resumed": resumed, "evidence": ""}
         try:
             run_one(name, results[name], run)
         finally:
             RESULTS.write_text(json.dumps(results), encoding="utf-8")
             (OUTPUT / "report.md").write_text(report(results, sources), encoding="utf-8")
+            if not results[name]["passed"]:
+                print(f"The stage {name} has not passed. `{resume_command(only, names, name)}` resumes there.")
         if not results[name]["passed"]:
             break
     print(f"\n{report(results, sources)}The report is in {(OUTPUT / 'report.md').relative_to(CHECKOUT)}.")

@@ -67,6 +67,30 @@ def test_the_gate_resumes_and_repeats_stages(passed, only, planned):
     assert gate.plan(only, {name: {"passed": True} for name in passed}) == list(planned)
 
 
+@pytest.mark.parametrize("only", [[], ["team", "clone"]], ids=str)
+def test_the_printed_command_runs_only_the_remaining_stages(only):
+    planned = gate.plan(only, {})
+    for index, stopped in enumerate(planned):
+        named = gate.resume_command(only, planned, stopped).partition("ONLY=")[2].replace(",", " ").split()
+        assert gate.plan(named, {name: {"passed": True} for name in planned[:index]}) == planned[index:]
+
+
+@pytest.mark.parametrize(
+    ("target", "suite", "listing", "locks"),
+    [
+        *((target, "", "", True) for target in ("gate", "ci", "test-due")),
+        *(("test", suite, "1", suite in ("team", "graph")) for suite in ("team", "graph", "stores", "")),
+        ("test-due", "", "1", False),
+    ],
+)
+def test_only_a_run_that_uses_the_lab_locks_it(monkeypatch, target, suite, listing, locks):
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+    monkeypatch.setattr(targets, "exclusive", lambda _settings: "the lock")
+    monkeypatch.setenv("SUITE", suite)
+    monkeypatch.setenv("LIST", listing)
+    assert (targets.lab_lock(target) == "the lock") is locks
+
+
 @pytest.mark.parametrize("only", [[], ["loopback"], ["install", "requests"], ["hosts", "install"]], ids=str)
 def test_no_lane_waits_for_a_step_that_the_run_lacks(only):
     parts = [part for lane in stages.ci_lanes(only) for part in lane]
