@@ -50,9 +50,9 @@ class Graph:
         self.headers = {"Authorization": f"Basic {login}", "Content-Type": "application/json"}
         self.context = ssl.create_default_context(cafile=LAB.state / "pki/ca.crt")
 
-    def query(self, host: str, statement: str) -> list:
+    def query(self, host: str, statement: str, seconds: float = 10) -> list:
         address = LAB.address(installed.HOSTS["small"][host])
-        connection = http.client.HTTPSConnection(address, 7473, timeout=10, context=self.context)
+        connection = http.client.HTTPSConnection(address, 7473, timeout=seconds, context=self.context)
         with contextlib.closing(connection):
             body = json.dumps({"statements": [{"statement": statement}]})
             connection.request("POST", "/db/neo4j/tx/commit", body, self.headers)
@@ -71,7 +71,8 @@ class Nodes(Paced):
         self.graph.query(self.host, f"CREATE (:Ledger {{run: '{self.run}', n: {number}}})")
 
     def lost_on(self, host: str) -> list[int]:
-        return self.lost(lambda: self.graph.query(host, f"MATCH (l:Ledger {{run: '{self.run}'}}) RETURN l.n"))
+        statement = f"MATCH (l:Ledger {{run: '{self.run}'}}) RETURN l.n"
+        return self.lost(lambda: self.graph.query(host, statement, 120))  # the returning host keeps the cores busy
 
 
 def status(host: str) -> dict:
