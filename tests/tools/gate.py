@@ -17,7 +17,7 @@ from typing import Any
 from lab.installed import HOSTS
 from lab.settings import load
 from tests.tools import stages
-from tests.tools.run import CHECKOUT, Run, Step, duration, pytest, run_stage
+from tests.tools.run import CHECKOUT, LOGS, Run, Step, duration, pytest, run_stage
 
 #: The last release, which the gate installs first.
 RELEASE = "09909537"
@@ -85,7 +85,7 @@ def report(results: Results, sources: Mapping[str, str]) -> str:
             continue
         outcome = "passed" if result["passed"] else "interrupted"
         if result.get("evidence"):
-            outcome = f"FAILED, see {result['evidence']}"
+            outcome = f"FAILED {result['evidence']}"
         outcome += ", resumed" * result["resumed"] + ", on other sources" * (result["sources"] != sources[name])
         gaps = sorted(result["gaps"].items(), key=lambda each: -each[1])[:3]
         cells = [name, outcome, duration(result["seconds"]), f"{statistics.median(result['load']):.1f}"]
@@ -111,6 +111,12 @@ def keep_evidence(name: str, began: float) -> str:
         with (directory / f"{host}.journal").open("wb") as file:
             subprocess.run(journal, stdout=file, stderr=subprocess.STDOUT, check=False)
     return str(directory.relative_to(CHECKOUT))
+
+
+def failed_test(log: Path) -> str:
+    """Returns the name of the last test that pytest's summary lists as failed."""
+    names = re.findall(r"(?m)^(?:FAILED|ERROR) \S+?::(\w+)", log.read_text(encoding="utf-8", errors="replace"))
+    return str(names[-1]) if names else "its setup"
 
 
 def files(stage: str) -> list[str]:
@@ -146,7 +152,7 @@ def run_one(name: str, result: dict[str, Any], run: Run) -> None:
         result |= {key: result.get(key, 0) + new.get(key, 0) for key in COUNTS}
         result["gaps"] |= {store: max(gap, result["gaps"].get(store, 0)) for store, gap in new.get("gaps", {}).items()}
     if not result["passed"]:
-        result["evidence"] = keep_evidence(name, began)
+        result["evidence"] = f"in {failed_test(LOGS / f'gate-{name}.log')}, see {keep_evidence(name, began)}"
 
 
 def yield_to_the_hosts() -> None:

@@ -67,6 +67,13 @@ def test_the_gate_resumes_and_repeats_stages(passed, only, planned):
     assert gate.plan(only, {name: {"passed": True} for name in passed}) == list(planned)
 
 
+def test_the_report_can_name_the_failed_test(tmp_path):
+    (log := tmp_path / "log").write_text("FAILED a.py::test_inner - x\nERROR b.py::test_outer[a b] - y\n")
+    assert gate.failed_test(log) == "test_outer"
+    log.write_text("ImportError\n")
+    assert gate.failed_test(log) == "its setup"
+
+
 @pytest.mark.parametrize("only", [[], ["team", "clone"]], ids=str)
 def test_the_printed_command_runs_only_the_remaining_stages(only):
     planned = gate.plan(only, {})
