@@ -10,6 +10,8 @@ ignore:
   - .venv/
   - .git/
   - changelogs/changelog.yaml
+  - inventories/lab/group_vars/all/generated.yml
+  - inventories/lab/group_vars/all/secrets.yml
 rules:
   braces: {max-spaces-inside: 1}
   comments: {min-spaces-from-content: 1}
