@@ -6,6 +6,7 @@ import datetime
 import hashlib
 import json
 import re
+import subprocess
 from collections.abc import Sequence
 from typing import TypedDict
 
@@ -15,6 +16,7 @@ from tests.tools.stages import tracked
 
 FILE = CHECKOUT / "tests" / "results.json"
 PAGE = CHECKOUT / "docs" / "support-matrix.md"
+NOT_SOURCES = (":!*/README.md", ":!docs/support-matrix.md")
 
 
 class Record(TypedDict):
@@ -30,17 +32,35 @@ def load() -> dict[str, Record]:
 def digest(sources: Sequence[str]) -> str:
     """A digest of the files' names and contents, which does not change with a commit or a rebase."""
     state = hashlib.sha256()
-    for name in sorted(tracked(*sources, ":!*/README.md", ":!docs/support-matrix.md")):
+    for name in sorted(tracked(*sources, *NOT_SOURCES)):
         state.update(name.encode() + hashlib.sha256((CHECKOUT / name).read_bytes()).digest())
     return state.hexdigest()[:16]
 
 
+def git(*arguments: str) -> list[str]:
+    """Returns the lines that git prints, or none if it fails."""
+    done = subprocess.run(["git", *arguments], cwd=CHECKOUT, capture_output=True, text=True, check=False)
+    return done.stdout.splitlines()
+
+
+def changed_files(last: Record, sources: Sequence[str]) -> list[str]:
+    """Returns the sources that differ from the commit that recorded the pass, or from HEAD if none has yet."""
+    commits = git("log", "-1", "--format=%H", f"-S{last['sources']}", "--", str(FILE))
+    paths = ("--", *sources, *NOT_SOURCES)
+    edited = git("diff", "--name-only", *(commits or ["HEAD"]), *paths)
+    return sorted(edited + git("ls-files", "--others", "--exclude-standard", *paths))
+
+
 def why_pending(name: str, sources: Sequence[str]) -> str:
-    """Why a suite must run, or an empty string."""
+    """Returns why a suite must run, or an empty string."""
     last = load().get(name)
     if last is None:
         return "no recorded pass"
-    return "" if last["sources"] == digest(sources) else f"sources changed since {last['date']}"
+    if last["sources"] == digest(sources):
+        return ""
+    files = changed_files(last, sources)
+    named = ", ".join(files[:3]) + f" and {len(files) - 3} more" * (len(files) > 3)
+    return f"{named or 'sources'} changed since {last['date']}"
 
 
 def record(name: str, sources: str, seconds: float) -> None:

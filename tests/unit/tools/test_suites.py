@@ -195,6 +195,21 @@ def test_suites_share_a_setup_and_run_until_they_pass_with_the_current_sources(s
     assert "good" in run_pending()
 
 
+def test_a_pending_suite_names_the_files_that_changed_after_its_pass(source):
+    def commit():
+        results.git("add", "--all")
+        results.git("-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "--message=test")
+
+    (source.parent / "source-same").touch()
+    results.record("suite", results.digest(["source*"]), 1)
+    commit()
+    source.write_text("changed")
+    commit()
+    for name in ("source-new", "other"):
+        (source.parent / name).touch()
+    assert results.why_pending("suite", ["source*"]).startswith("source, source-new changed since ")
+
+
 @pytest.mark.parametrize(
     ("setup", "steps", "variables"),
     [
