@@ -4,10 +4,12 @@ import contextlib
 import time
 
 from tests.e2e.gate.application import SETTINGS, SHOP, new_release, served
+from tests.e2e.gate.life import BUNDLE
 from tests.e2e.gate.team import replace_key, status, statuses
-from tests.e2e.ledger import eventually
+from tests.e2e.ledger import Edge, eventually
 from tests.e2e.small_lab import (
     HOSTS,
+    address_of,
     docker,
     killed,
     leader,
@@ -89,7 +91,9 @@ def test_the_last_host_gets_a_new_key_and_all_return_from_a_cold_start(ledger):
         leaked, new = replace_key()
         assert "This run's hosts are updated" in play("gateway", f"--limit={survivor}", *TIMEOUT, fails=True)
         assert statuses([survivor], leaked) == {401}
-        assert not statuses([survivor], new) & {0, 401}  # the agents need Consul
+        # Without a quorum, Fabio keeps the dead hosts' routes. Each attempt at one takes 1 s, and all can fail.
+        patient = Edge(address_of(survivor), str(BUNDLE), new, 30)
+        assert not {patient.request("GET", "/v1/models")[0] for _gateway in HOSTS} & {0, 401}
         docker("kill", survivor)
     docker("start", survivor)
     eventually(lambda: 200 in statuses([survivor], new), "the quorum", 600)
