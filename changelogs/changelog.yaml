@@ -27,6 +27,8 @@ releases:
         - Templates, links and ``driver_opts`` no longer let an application reach paths outside ``allow.host_paths`` or ``allow.controller_paths``.
         - Preflight warns about an application's secrets that Git would store in plain text.
       bugfixes:
+        - After a former leader's host returns, ``redis.service.consul`` and ``postgresql-rw.service.consul`` no longer include it for up to 2 minutes.
+        - The playbook ``failover_test`` waits until Consul lists one leader. Before, it could expect two after every fault, and fail.
         - Names under ``.consul`` survive DHCP renewals and reboots, whichever program manages ``resolv.conf``.
         - The playbook ``move_memory`` no longer reports an incomplete rebalancing when an agent creates a collection meanwhile.
         - A failed release prints the output of the container that crashed, not of a later one that never started.

@@ -7,7 +7,7 @@ import pytest
 from ansible_collections.sutazai.platform.plugins.module_utils.failover.timeline import describe
 
 from tests.e2e.gate.life import DIRECTORY
-from tests.e2e.small_lab import HOSTS, LAB, killed, leader, on_host, play, wait_until_settled
+from tests.e2e.small_lab import HOSTS, LAB, address_of, killed, leader, on_host, play, wait_until_settled
 
 HOLD_SECONDS = 40
 
@@ -19,6 +19,9 @@ def test_two_hosts_have_every_acknowledged_write(ledger, host):
         ledger.wait_for_service()
         ledger.check()  # the third host's disk may never come back
     wait_until_settled()
+    for service, role in (("redis", "Redis"), ("postgresql-rw", "PostgreSQL")):
+        resolved = on_host(host, f"getent ahostsv4 {service}.service.consul")
+        assert {line.split()[0] for line in resolved.splitlines()} == {address_of(leader(role))}
 
 
 def test_partial_faults_lose_nothing(ledger):
