@@ -11,7 +11,8 @@ version_added: 0.3.0
 author: SutazAI platform team (@sutazai)
 description:
   - Counts the passing checks of each service, because the check for a leader is always critical on the replicas, and a stopped member may deregister.
-  - Also waits while a Consul agent or a member of PostgreSQL, Redis or RabbitMQ is critical. Containers do not count, because their number can change.
+  - Also waits while a Consul agent or a member of PostgreSQL, Redis or RabbitMQ is critical, or while Consul lists two leaders.
+  - Containers do not count, because their number can change.
 options:
   url: {description: URL of a Consul agent., type: str, required: true}
   token: {description: Consul ACL token that may read all nodes and services., type: str, required: true}

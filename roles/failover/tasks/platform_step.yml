@@ -60,7 +60,6 @@
   delegate_to: "{{ groups['consul_servers'][0] }}"
   register: __failover_registered
 
-# Not after a fault: two members can pass the leader's check for a moment.
 - name: Record the members before the first fault
   ansible.builtin.set_fact:
     __failover_baseline: "{{ __failover_registered.members }}"

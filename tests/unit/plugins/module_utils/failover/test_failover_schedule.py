@@ -161,3 +161,6 @@ def test_the_next_fault_waits_for_members_but_not_for_the_old_leader():
     assert members.missing([*moved, check("a", "rabbitmq")], before) == []
     assert members.missing(moved, before) == ["rabbitmq has 0 of 1 passing checks"]
     assert members.missing([check("a", "rabbitmq", "critical")], {}) == ["service:rabbitmq is critical on a"]
+    for name in ("redis:1", "postgresql-rw:1"):  # a baseline with two leaders could never be reached again
+        problem = f"the leader's check service:{name} passes on 2 hosts"
+        assert members.missing([check("a", name), check("b", name)], {}) == [problem]
