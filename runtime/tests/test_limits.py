@@ -186,13 +186,13 @@ def statuses(*requests):
 
 def test_the_request_line_and_headers_are_limited_for_each_request():
     def get(size):
-        return b"GET /health HTTP/1.1\r\nPadding: ".ljust(size - 4, b"a") + b"\r\n\r\n"
+        return b"GET /health HTTP/1.1\r\nHost: agent\r\nPadding: ".ljust(size - 4, b"a") + b"\r\n\r\n"
 
     body = post(CHAT, {"messages": [MESSAGE]}, 10 * MAX_HEAD_BYTES)["content"]
-    large = b"POST %b HTTP/1.1\r\nContent-Length: %d\r\n\r\n%b" % (CHAT.encode(), len(body), body)
+    large = b"POST %b HTTP/1.1\r\nHost: agent\r\nContent-Length: %d\r\n\r\n%b" % (CHAT.encode(), len(body), body)
     assert statuses(get(MAX_HEAD_BYTES), large, get(MAX_HEAD_BYTES), get(MAX_HEAD_BYTES + 1)) == [200, 200, 200, 431]
 
 
 def test_the_trailers_of_a_chunked_body_are_limited():
-    head = b"POST /v1/tasks HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n0\r\nPadding: "
+    head = b"POST /v1/tasks HTTP/1.1\r\nHost: agent\r\nTransfer-Encoding: chunked\r\n\r\n0\r\nPadding: "
     assert statuses(head.ljust(2 * MAX_HEAD_BYTES, b"a")) == [431]

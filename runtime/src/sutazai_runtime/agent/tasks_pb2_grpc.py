@@ -5,7 +5,7 @@ import warnings
 
 from sutazai_runtime.agent import tasks_pb2 as sutazai__runtime_dot_agent_dot_tasks__pb2
 
-GRPC_GENERATED_VERSION = '1.85.1'
+GRPC_GENERATED_VERSION = '1.86.1'
 GRPC_VERSION = grpc.__version__
 _version_not_supported = False
 
