@@ -16,6 +16,6 @@ help: ## List the make targets
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sort | awk -F ':.*## ' '{printf "  make %-21s %s\n", $$1, $$2}'
 
 COMPILE = $(BIN)/uv pip compile --generate-hashes --no-header --quiet --upgrade
-requirements: $(VENV) ## Update the pinned versions and hashes of requirements.in and tests/newest.in
-	$(COMPILE) --python-version 3.11 requirements.in --output-file requirements.txt
-	$(COMPILE) --python-version 3.13 --no-annotate tests/newest.in --output-file tests/newest.txt
+requirements: $(VENV) ## Update the pinned versions and hashes of requirements.in and tests/oldest.in
+	$(COMPILE) requirements.in --output-file requirements.txt
+	$(COMPILE) --python-version 3.11 --no-annotate tests/oldest.in --output-file tests/oldest.txt

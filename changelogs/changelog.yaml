@@ -13,6 +13,8 @@ releases:
         - Hosts and the bucket record their platform's name. Another platform's run stops, and ``uninstall`` changes only hosts with that record.
       minor_changes:
         - The target ``make gate`` follows one platform from the last release to a rebuild. It replaces most suites on hosts, and the benchmarks ``failover`` and ``alerting``.
+        - The make targets need Python 3.15 and use ansible-core 2.22. The collection still supports 2.19, which ``make oldest`` tests.
+        - The runtime's libraries are updated. The API server now rejects an HTTP/1.1 request without exactly one ``Host`` header.
         - The lab no longer builds Consul 1.16.1 and 1.20.6. It downloads 1.20.6 from the publisher.
         - The playbook ``site`` ends with a first backup of each store.
         - Inputs have stated limits, which every playbook that changes hosts checks, and the time of preflight grows linearly with the hosts.

@@ -4,7 +4,7 @@ VENV_STAMP := $(VENV)/.made
 LAB = PATH="$$PATH$(addprefix :,$(lastword $(wildcard $(HOME)/.cache/sutazai-compose-*/bin)))" $(BIN)/python -m lab
 
 $(VENV): $(VENV_STAMP)
-$(VENV_STAMP): requirements.txt requirements-bootstrap.txt lab/bootstrap
+$(VENV_STAMP): requirements.txt requirements-bootstrap.txt lab/bootstrap .python-version
 	@lab/bootstrap $(VENV) $@ >&2
 
 # What an operator may set: make lab HOSTS=redis LIMIT=redis,consul_servers

@@ -4,7 +4,7 @@ STAGE = $(BIN)/python -m tests.tools
 # What may be set: make molecule SCENARIO=redis DEBIAN=12; make unit ARGS=-x
 export SUITE ONLY LIST KEEP REUSE KEEP_GOING SCENARIO DEBIAN ARGS
 
-.PHONY: test ci gate test-due test-all lint quality sanity unit newest integration molecule e2e bench docs site changelog runtime-test runtime-wheel runtime-archive runtime-proto runtime-requirements agent-image
+.PHONY: test ci gate test-due test-all lint quality sanity unit newest oldest integration molecule e2e bench docs site changelog runtime-test runtime-wheel runtime-archive runtime-proto runtime-requirements agent-image
 test: $(VENV_STAMP) ## Run the quick linters and tests, without root (SUITE= runs suites instead; see tests/README.md)
 	@$(STAGE) test
 ci: $(VENV_STAMP) ## Run what CI runs, as root; installs packages and removes the lab (ONLY= selects stages)
@@ -23,8 +23,9 @@ sanity: $(VENV_STAMP) ## Run ansible-test sanity
 	@$(STAGE) sanity
 unit: $(VENV_STAMP) ## Run the unit tests (ARGS= for pytest)
 	@$(STAGE) unit
-newest: $(VENV_STAMP) ## Test the collection with the newest Ansible, in a container
-	@$(STAGE) newest
+newest: unit ## The same as make unit, which uses the newest Ansible
+oldest: $(VENV_STAMP) ## Test the collection with the oldest supported Ansible and Python, in a container
+	@$(STAGE) oldest
 runtime-test: $(VENV_STAMP) ## Run the type checks and the tests of the runtime package
 	@$(STAGE) runtime
 runtime-wheel: $(VENV_STAMP) ## Build the runtime wheel in runtime/dist

@@ -29,13 +29,14 @@ def run(*command: str) -> None:
 
 
 def venv() -> None:
-    """Made anew when the requirements are newer, as the collection's own. Stages that run in parallel may both call this."""
+    """Creates or updates the environment. On Debian it has the system's Python, as the hosts do. Safe to call in parallel."""
     with Path(__file__).open("rb") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if STAMP.exists() and STAMP.stat().st_mtime > REQUIREMENTS.stat().st_mtime:
             return
         if not PYTHON.exists():
-            run("uv", "venv", "--quiet", "--clear", "--python", sys.executable, str(VENV))
+            python = "/usr/bin/python3" if Path("/etc/debian_version").exists() else sys.executable
+            run("uv", "venv", "--quiet", "--clear", "--python", python, str(VENV))
         run("uv", "pip", "sync", "--quiet", "--require-hashes", "--python", str(PYTHON), str(REQUIREMENTS))
         STAMP.touch()
 

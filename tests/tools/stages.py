@@ -42,7 +42,7 @@ ANSIBLE_LINT = Step(
 )
 MKDOCS = Step("mkdocs", ["mkdocs", "build", "--strict"])
 SANITY = Step("ansible-test sanity", [PYTHON, "-m", "tests.tools.sanity"])
-NEWEST = Step("with the newest Ansible", [PYTHON, "-m", "tests.tools.newest"])
+OLDEST = Step("with the oldest Ansible", [PYTHON, "-m", "tests.tools.oldest"])
 TYPES = (
     Step("types of the runtime", [str(runtime.PYTHON), "-m", "mypy", "--config-file", "runtime/pyproject.toml"]),
     Step("types of other new source", [PYTHON, "-m", "tests.tools.typecheck"]),
@@ -161,7 +161,7 @@ STAGES: dict[str, Callable[[], list[Step]]] = {
     "lint": lambda: [*lint_quickly(), MKDOCS, ANSIBLE_LINT],
     "quality": lambda: [pytest("the project's own rules", "tests/quality", *extra())],
     "unit": lambda: [pytest("unit tests", "-n", "2", "tests/unit", *extra())],
-    "newest": lambda: [NEWEST],
+    "oldest": lambda: [OLDEST],
     "sanity": lambda: [SANITY],
     "runtime": lambda: [RUNTIME_VENV, *TYPES, runtime_tests("runtime/tests", *extra())],
     "e2e": e2e,

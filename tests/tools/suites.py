@@ -155,10 +155,10 @@ SUITES = {
         dependencies.SERVERS,
     ),
     "compatibility": Suite(
-        "All checks of `ansible-test sanity`, and the newest Ansible",
-        ("plugins", "meta/runtime.yml", "requirements.txt", "tests/newest.txt"),
+        "All checks of `ansible-test sanity`, and the oldest supported Ansible",
+        ("plugins", "meta/runtime.yml", "requirements.txt", "tests/oldest.txt"),
         [],
-        lambda: [stages.SANITY, stages.NEWEST],
+        lambda: [stages.SANITY, stages.OLDEST],
     ),
     "examples": Suite(
         "Three hosts: the manual's shell examples, and ten model clients, which need Node.js 20 or newer",

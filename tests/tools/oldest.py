@@ -1,6 +1,6 @@
-"""`python -m tests.tools.newest [ARGUMENT OF PYTEST ...]`: the collection with the newest Ansible, which tests/newest.txt pins.
+"""`python -m tests.tools.oldest [ARGUMENT OF PYTEST ...]`: tests the collection with the oldest supported Ansible and Python.
 
-That needs a newer Python than the checkout's environment has, so the tests run in a container of the lab's image.
+tests/oldest.txt pins the packages. The tests run in a container of the lab's Debian 12 image, which has that Python.
 """
 
 from __future__ import annotations
@@ -12,9 +12,9 @@ from collections.abc import Sequence
 
 from tests.tools.run import CHECKOUT, environment
 
-PYTHON = "3.13"  # Debian 13's
-REQUIREMENTS = CHECKOUT / "tests" / "newest.txt"
-PACKAGES = CHECKOUT / ".cache" / "newest-ansible"
+PYTHON = "3.11"  # Debian 12's
+REQUIREMENTS = CHECKOUT / "tests" / "oldest.txt"
+PACKAGES = CHECKOUT / ".cache" / "oldest-ansible"
 # What uses Ansible itself; the plain Python beside it can be tried by naming its tests.
 PLUGINS = CHECKOUT / "tests" / "unit" / "plugins"
 TESTS = (
@@ -59,13 +59,13 @@ def container() -> list[str]:
 
     settings = load(CHECKOUT)
     settings.directory.mkdir(parents=True, exist_ok=True)
-    console = Console(settings.directory, "newest", 1)
+    console = Console(settings.directory, "oldest", 1)
     with exclusive(settings), console.step("engine", "Start Docker, the network and the package mirror"):
         engine.ensure(console, settings.directory)
-        node = image.ensure(console, settings, settings.release)
+        node = image.ensure(console, settings, "bookworm")
         network.ensure(console, settings)
         mirror.ensure(console, settings, node)
-    name = settings.container("newest-ansible")
+    name = settings.container("oldest-ansible")
     nodes.discard(console, name)
     variables = {
         "PACKAGE_PROXY": mirror.package_proxy(settings),
@@ -75,7 +75,7 @@ def container() -> list[str]:
         "HYPOTHESIS_PROFILE": "few",
     }
     return [
-        *("docker", "run", "--rm", "--name", name, *nodes.labels(settings, "newest", "", node)),
+        *("docker", "run", "--rm", "--name", name, *nodes.labels(settings, "oldest", "", node)),
         *("--network", settings.name, "--workdir", str(CHECKOUT)),
         *("--volume", f"{CHECKOUT}:{CHECKOUT}:ro", "--volume", f"{PACKAGES}:/packages:ro"),
         *(argument for key, value in variables.items() for argument in ("--env", f"{key}={value}")),
