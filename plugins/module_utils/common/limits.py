@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-from contextlib import suppress
 from pathlib import Path
 
 import yaml
@@ -27,7 +26,8 @@ def check_yaml(text: str | bytes, name: object, factor: int = 1) -> None:
     anchors: dict[str | None, tuple[int, int, int]] = {}  # values, characters and levels
     unfinished: list[tuple[str | None, int, int]] = []  # each collection's anchor, and the counts before it
     deepest, values, size = [0], 0, 0
-    with suppress(yaml.YAMLError):  # Ansible or Compose reports syntax errors
+    too_deep = f"{name} has more than {NESTING} levels of nesting."
+    try:
         for event in yaml.parse(text, LOADER):
             added = (0, 0, 0)
             if isinstance(event, yaml.CollectionStartEvent):
@@ -43,10 +43,14 @@ def check_yaml(text: str | bytes, name: object, factor: int = 1) -> None:
                 added = anchors.get(event.anchor, added)
             values, size, deepest[-1] = values + added[0], size + added[1], max(deepest[-1], added[2])
             if len(unfinished) + added[2] > NESTING:
-                raise TooLarge(f"{name} has more than {NESTING} levels of nesting.")
+                raise TooLarge(too_deep)
             if values > VALUES * factor or size > MEBIBYTES * factor * 2**20:
                 limit = f"{VALUES * factor:,} values or {MEBIBYTES * factor} MiB"
                 raise TooLarge(f"{name} has more than {limit}, including the copies that aliases create.")
+    except yaml.YAMLError as error:  # Ansible or Compose reports syntax errors
+        # The scanner reads ahead, so the libyaml of PyYAML 6.0.5 can reach its own limit before the first event.
+        if "maximum nesting depth" in str(error):
+            raise TooLarge(too_deep) from None
 
 
 def read(path: str | Path) -> bytes:
