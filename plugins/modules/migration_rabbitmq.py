@@ -205,6 +205,11 @@ from ansible_collections.sutazai.platform.plugins.module_utils.migration.rabbitm
 from ansible_collections.sutazai.platform.plugins.module_utils.migration.stopped import Stopped
 from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.api import ApiRefused, ApiUnreachable
 
+try:
+    from ansible.module_utils.secrets import register_secret
+except ImportError:  # before ansible-core 2.22, which ignores later additions to no_log_values
+    register_secret = None
+
 LOGIN = {
     "url": {"type": "str", "required": True},
     "username": {"type": "str", "required": True},
@@ -268,7 +273,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     given = module.params
-    module.no_log_values.add(password_of(given["old"]))
+    (register_secret or module.no_log_values.add)(password_of(given["old"]))
     undo = given["state"] == "absent"
     move = None
     try:
