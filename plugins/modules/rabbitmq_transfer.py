@@ -61,7 +61,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.rabbitmq.api impo
 try:
     import pika
 except ImportError:
-    pika = None
+    pika = None  # type: ignore[assignment]
 
 
 def move(module: AnsibleModule, tool: CommandLine, directory: Path) -> int:

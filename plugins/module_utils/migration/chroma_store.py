@@ -139,7 +139,8 @@ class Chroma:
         return int(self._reader.ask("GET", f"/collections/{self._collection(name)['id']}/count"))
 
     def ids(self, name: str) -> Iterator[Id]:
-        return iter(self._post(name, "get", {"limit": ALL_IDS, "include": []})["ids"])
+        found: list[Id] = self._post(name, "get", {"limit": ALL_IDS, "include": []})["ids"]
+        return iter(found)
 
     def pages(self, name: str) -> Iterator[list[Record]]:
         return (self.get(name, ids) for ids in batches(list(self.ids(name))))

@@ -63,7 +63,7 @@ def channels(tool: CommandLine, connect: Connect, vhosts: Sequence[str]) -> Iter
     user = {"name": NAME, "password": password, "tags": ["impersonator"]}
     bring_in(tool, {"users": [user], "permissions": [{"user": NAME, "vhost": each, **everything} for each in vhosts]})
     original, connections = pika.spec.props[RawProperties.INDEX], {}
-    pika.spec.props[RawProperties.INDEX] = RawProperties
+    pika.spec.props[RawProperties.INDEX] = RawProperties  # type: ignore[assignment]  # pika uses only its members
     try:
         deadline = time.monotonic() + SETTLE_SECONDS
         while missing := [vhost for vhost in vhosts if vhost not in connections]:

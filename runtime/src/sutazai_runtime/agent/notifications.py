@@ -50,7 +50,7 @@ class Notifications:
             self._stopping.wait(PAUSE_SECONDS)
 
     def _hear(self) -> None:
-        subscription = self._state().client.pubsub()  # type: ignore[no-untyped-call]  # redis-py has no types here
+        subscription = self._state().client.pubsub()
         try:
             subscription.subscribe(self.channel)
             heard = time.monotonic()

@@ -18,7 +18,7 @@ class LimitedProtocol(HttpToolsProtocol):
 
     _pending = 0
 
-    def data_received(self, data: bytes) -> None:
+    def data_received(self, data: bytes | memoryview) -> None:
         start = 0
         while start < len(data) and not self.transport.is_closing():
             part = data[start : start + MAX_HEAD_BYTES - self._pending]

@@ -73,7 +73,7 @@ class SentinelClient(Redis):
         short = min(CONNECT_SECONDS, settings.timeout_seconds)
         # Retries of connections would multiply with those of commands, and go to the same dead host.
         options = {**login, "decode_responses": True, "socket_connect_timeout": short, "retry": Retry(NoBackoff(), 0)}
-        self._sentinels = _Sentinels(addresses, sentinel_kwargs={**options, "socket_timeout": short})  # type: ignore[no-untyped-call]  # redis-py has no types here
+        self._sentinels = _Sentinels(addresses, sentinel_kwargs={**options, "socket_timeout": short})
         pool = SentinelConnectionPool(  # type: ignore[no-untyped-call]  # redis-py has no types here
             settings.master_name, self._sentinels, socket_timeout=settings.timeout_seconds, **options
         )

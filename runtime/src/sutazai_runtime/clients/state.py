@@ -364,7 +364,7 @@ class State:
         """
         deadline, seen = time.monotonic() + seconds, 0
         while time.monotonic() < deadline:
-            subscription = self.client.pubsub(ignore_subscribe_messages=True)  # type: ignore[no-untyped-call]  # redis-py has no types here
+            subscription = self.client.pubsub(ignore_subscribe_messages=True)
             try:
                 subscription.subscribe(CHANNEL + key)
                 # The answer to the subscription: only from here on nothing is missed.

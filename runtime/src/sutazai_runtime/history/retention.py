@@ -91,16 +91,19 @@ def delete_excess(database: Database, max_bytes: int) -> int:
 def _oldest_minute_to_keep(database: Database, max_bytes: int) -> datetime | None:
     """None if all rows fit. The minute that crosses the budget is kept, so the newest rows always remain."""
     database.run("SET LOCAL statement_timeout = '30min'")  # the queries read whole tables
-    minutes = [row for table in database.tables() for row in database.run(TASK_BYTES.format(table=table), ROW_BYTES)]
-    tasks = sum(int(size) for _minute, size in minutes)
+    minutes: list[tuple[datetime, int]] = [
+        (minute, int(size))
+        for table in database.tables()
+        for minute, size in database.run(TASK_BYTES.format(table=table), ROW_BYTES)
+    ]
+    tasks = sum(size for _minute, size in minutes)
     messages = 0
     if database.has(conversations.TABLE):
         messages = int(database.run(MESSAGE_BYTES.format(table=conversations.TABLE), ROW_BYTES)[0][0])
     # Tasks share their conversations' messages, so each task is charged in proportion to its own size.
     remaining = max_bytes * tasks / max(tasks + messages, 1)
-    minute: datetime
     for minute, size in sorted(minutes, reverse=True):
-        if (remaining := remaining - int(size)) < 0:
+        if (remaining := remaining - size) < 0:
             return minute
     return None
 
