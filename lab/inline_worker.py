@@ -7,17 +7,18 @@ from typing import Any
 from ansible._internal._task import TaskContext
 from ansible.executor.process.worker import WorkerProcess
 from ansible.executor.task_executor import TaskExecutor
-from ansible.executor.task_result import _RawTaskResult
 from ansible.playbook.task import Task
 
 # They ask no host and wait for nothing.
 WITHOUT_HOST = frozenset(
     f"ansible.builtin.{name}"
     for name in (
-        *("assert", "debug", "fail", "group_by", "include_role", "include_tasks", "include_vars", "set_fact"),
+        *("assert", "debug", "fail", "include_role", "include_tasks", "include_vars", "set_fact"),
         "validate_argument_spec",
     )
 ) | {"sutazai.platform.check_rules"}
+# They wait for a reply from the controller, so they cannot run in its process.
+CALL_CONTROLLER = frozenset({"ansible.builtin.add_host", "ansible.builtin.group_by"})
 
 
 class NotSkipped(BaseException):
@@ -25,21 +26,25 @@ class NotSkipped(BaseException):
 
 
 class InlineWorker(WorkerProcess):
-    """Does every task here, so hosts have theirs one after the other. It has ended when start() returns."""
+    """Runs tasks in this process, one host after the other, except those in CALL_CONTROLLER."""
 
     def start(self) -> None:
-        self.work(self._task.copy(exclude_tasks=True))
+        if self._task.resolved_action in CALL_CONTROLLER:
+            super().start()
+        else:
+            self.work(self._task.copy(exclude_tasks=True))
 
     def work(self, task: Task) -> None:
-        """The executor writes into its task, its variables and its context, so it gets copies."""
-        with TaskContext(task):
+        """Runs the task and sends its result. The executor changes its task, variables and context, so it gets copies."""
+        with TaskContext.create(task=task, task_vars=dict(self._task_vars), host_name=self._host.name):
+            task.squash()
             result = TaskExecutor(
-                *(self._host, task, dict(self._task_vars), self._play_context.copy()),
-                *(self._loader, self._shared_loader_obj, self._final_q, self._variable_manager),
+                *(self._host, self._play_context.copy(), self._loader),
+                *(self._shared_loader_obj, self._final_q, self._variable_manager),
             ).run()
-            self._final_q.send_task_result(
-                _RawTaskResult(host=self._host, task=task, return_data=result, task_fields=task.dump_attrs())
-            )
+            result.finalize_registered_values()
+            task.ignore_errors, task.ignore_unreachable = result.ignore_errors, result.ignore_unreachable
+            self._final_q.send_task_result(self._host, task, result)
 
 
 class ThriftyWorker(InlineWorker):

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import ctypes
 import gc
 import os
+import sys
 import urllib.request
 from pathlib import Path
 
@@ -26,6 +28,9 @@ CHECKOUT = Path(__file__).resolve().parent.parent
 
 if AnsibleCollectionConfig.collection_finder is None:
     _AnsibleCollectionFinder(paths=[str(CHECKOUT / ".ansible" / "collections")])._install()
+
+if not hasattr(os, "memfd_create") and sys.platform == "linux":  # conda-forge's Python lacks it; the hosts' has it
+    os.memfd_create = lambda name, flags=1: ctypes.CDLL(None).memfd_create(os.fsencode(name), flags)  # MFD_CLOEXEC
 
 gc.set_threshold(50_000)  # as the callback warm_workers does
 

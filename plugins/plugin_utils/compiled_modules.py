@@ -35,14 +35,14 @@ def keep_compiled(directory: str) -> None:
     version = int.from_bytes(importlib.util.MAGIC_NUMBER, "little")
     compile_source = zipimport._compile_source  # type: ignore[attr-defined]  # private, so not in the stubs
 
-    def compile_once(path: str, source: bytes) -> Any:
+    def compile_once(path: str, source: bytes, *module: str) -> Any:
         name = os.path.join(directory, _imp.source_hash(version, source).hex())
         try:
             with open(name, "rb") as file:
                 code = marshal.load(file)  # noqa: S302 only root writes there
             _imp._fix_co_filename(code, path)  # type: ignore[attr-defined]  # private, so not in the stubs
         except (OSError, EOFError, ValueError, TypeError):
-            code = compile_source(path, source)
+            code = compile_source(path, source, *module)  # Python 3.15 also passes the module's name
             try:
                 with tempfile.NamedTemporaryFile(dir=directory, delete=False) as temporary:
                     marshal.dump(code, temporary)

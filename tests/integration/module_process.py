@@ -90,4 +90,6 @@ class ModuleProcess:
     def result(self, timeout: float = 900) -> dict:
         out, err = self.communicate(timeout)
         assert out.strip(), f"{self.name} said nothing but {err!r}"
-        return json.loads(out.strip().splitlines()[-1])
+        result = json.loads(out.strip().splitlines()[-1])
+        result.pop("_ansible_new_secrets", None)  # tells the controller what to mask, and is not part of the result
+        return result

@@ -333,7 +333,7 @@ def test_the_amqp_handshake_gets_the_applications_login(proxy, address, password
     credentials = pika.PlainCredentials("guest", password)
     pika.BlockingConnection(pika.ConnectionParameters(address, proxy.ports["rabbitmq"], vhost, credentials)).close()
     start, _tune, opening, _close = proxy.broker.received
-    assert (pika.compat.as_bytes(start.response), opening.virtual_host) == (login, opened)
+    assert (os.fsencode(start.response), opening.virtual_host) == (login, opened)
 
 
 def test_ollama_serves_installed_models(proxy):

@@ -83,8 +83,7 @@ def provide_pip(home: Path) -> None:
     configuration.write_text(
         "[global]\n" + "".join(f"{name} = {value}\n" for name, value in options.items()), encoding="utf-8"
     )
-    for name in ("get_pip_24_2.py", "get_pip_20_3_4.py"):
-        (cache / name).write_text(GET_PIP, encoding="utf-8")
+    (cache / "get_pip_25_2.py").write_text(GET_PIP, encoding="utf-8")
 
 
 def main() -> int:

@@ -14,6 +14,7 @@ import signal
 import stat
 import subprocess
 import sys
+import sysconfig
 import tempfile
 from collections.abc import Mapping, Sequence
 from pathlib import Path
@@ -50,12 +51,13 @@ def copy_checkout(target: Path) -> None:
 
 
 def link_programs(target: Path) -> None:
-    packages = [*packages_with("Essential", "yes"), "python3-minimal", "make", "git"]
+    packages = [*packages_with("Essential", "yes"), "make", "git"]
     listed = subprocess.check_output(["dpkg-query", "--listfiles", *packages], text=True)
     programs = {Path(path).name: path for path in re.findall(r"^(?:/usr)?/bin/.+", listed, re.MULTILINE)}
     target.mkdir()
+    python = Path(sys.base_prefix, "bin", f"python{sysconfig.get_python_version()}").resolve()
     # awk is essential too, but it is an alternative that no package owns.
-    for name, path in {**programs, "awk": "/usr/bin/awk"}.items():
+    for name, path in {**programs, "awk": "/usr/bin/awk", python.name: str(python)}.items():
         (target / name).symlink_to(path)
 
 
