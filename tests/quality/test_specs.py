@@ -79,8 +79,12 @@ def test_every_option_has_a_type_and_a_description() -> None:
 
 
 def test_no_log_is_set_on_secrets_and_not_on_their_parents() -> None:
-    """ansible-core 2.22 masks every value below an option with no_log in all output, such as the names of users."""
-    assert_none(name for _, name, option in options() if option.get("no_log") and option.get("options"))
+    """ansible-core 2.22 masks every value below an option with no_log in all output, such as names and the word http."""
+    assert_none(
+        name
+        for _, name, option in options()
+        if option.get("no_log") and option.get("elements", option.get("type", "str")) != "str"
+    )
 
 
 def has_secret_default(option: dict[str, Any]) -> bool:

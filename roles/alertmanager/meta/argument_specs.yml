@@ -33,14 +33,12 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        no_log: true
       alertmanager_watchdog:
         description: >-
           Dead man's switch. This external receiver is notified every minute and must raise an alarm when the notifications stop. The format is the
           same as for an entry of O(alertmanager_receivers).
         type: dict
         default: {}
-        no_log: true
       alertmanager_routes:
         description: Routes that send matching alerts to other receivers instead of O(alertmanager_receivers). The first matching route is used.
         type: list
@@ -57,7 +55,6 @@ argument_specs:
             type: list
             elements: dict
             required: true
-            no_log: true
       alertmanager_external_url:
         description: URL that the title of a notification links to. The default is this host's status page, because Debian's Alertmanager has no web UI.
         type: str

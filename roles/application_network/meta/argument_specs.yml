@@ -11,7 +11,6 @@ argument_specs:
         description: The applications, with their secrets. The default is the result of the lookup C(sutazai.platform.applications).
         type: list
         elements: dict
-        no_log: true
       application_network_encrypted:
         description: Whether the overlay networks use IPsec. It cannot be changed while an application is deployed.
         type: bool

@@ -11,7 +11,6 @@ argument_specs:
         description: The applications, with their secrets. The default is the result of the lookup C(sutazai.platform.applications).
         type: list
         elements: dict
-        no_log: true
       application_postgresql_max_connections:
         description: Number of PostgreSQL connections that all applications together may open.
         type: int

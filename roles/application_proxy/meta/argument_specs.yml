@@ -12,7 +12,6 @@ argument_specs:
         description: The applications with their networks and stores. The default is derived from the variable C(applications).
         type: list
         elements: dict
-        no_log: true
       application_proxy_servers:
         description: >-
           The servers of each store, as a list of C(name) and C(address). The name must be in the server's certificate. The default is the stores' groups.

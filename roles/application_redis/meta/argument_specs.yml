@@ -12,7 +12,6 @@ argument_specs:
         description: The plan of the applications, which contains secrets. The default is computed from the variable C(applications).
         type: list
         elements: dict
-        no_log: true
       application_redis_members:
         description: Hosts that run the servers. Use at least 3, or 1 for a trial.
         type: list

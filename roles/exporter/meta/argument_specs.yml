@@ -40,7 +40,6 @@ argument_specs:
       exporter_modules:
         description: Modules of the blackbox exporter, by name.
         type: dict
-        no_log: true
         default: {}
       exporter_tls_ca_file:
         description: Path of the CA bundle that verifies client certificates.

@@ -511,6 +511,11 @@ CASES = [
         ("consul_raft_multiplier is 'fast', but must be of type int", "group_vars/all/main.yml:", "type int"),
     ),
     Case(
+        "a wrong type, whose value is not shown because it may be a secret",
+        put(alertmanager_watchdog="https://example.com/ping/secret"),
+        ("alertmanager_watchdog must be of type dict",),
+    ),
+    Case(
         "an unknown variable with a role's prefix: consul_raft_multiplyer",
         put(consul_raft_multiplyer=3),
         (
