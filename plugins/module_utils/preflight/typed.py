@@ -18,6 +18,8 @@ Reading = tuple[str, str, Any, Any, dict[str, Any]]
 
 #: Words that are as good as a boolean to what reads them.
 BOOLEAN_WORDS = {"patroni_watchdog_mode": "off"}
+#: Messages hide their values. They have no no_log, because ansible-core 2.22 would mask each part in all output.
+CONTAINS_SECRETS = re.compile(r"alertmanager_(receivers|watchdog)|exporter_modules|application_\w+_applications")
 AMOUNT = re.compile(r"[_.]((milli)?seconds|minutes|hours|days|bytes|mb|cpus|percent)$")
 
 
@@ -39,7 +41,8 @@ def types(inventory: Inventory) -> list[Problem]:
                     continue
                 key = (name, f"{type(value).__name__}:{value!r}")
                 if key not in known:
-                    wrong, read = _examined(name, option, value, is_secret(inventory, name))
+                    secret = is_secret(inventory, name) or bool(CONTAINS_SECRETS.fullmatch(name))
+                    wrong, read = _examined(name, option, value, secret)
                     known[key] = wrong, [one for one in read if _misread(spec.directory, name, one)]
                 wrong, unlike = known[key]
                 problems += [Problem(what, host.where(name), _wanted(option), (host.name,)) for what in wrong]

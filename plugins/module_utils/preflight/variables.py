@@ -20,8 +20,6 @@ from .model import NEVER_EMPTY, PLATFORM_VARIABLES, SETTINGS, Host, Inventory, o
 from .passwords import unreadable
 from .releases import RABBITMQ_OF_DEBIAN
 
-# They have no no_log, because ansible-core 2.22 would mask each of their values in all output.
-CONTAINS_SECRETS = re.compile(r"alertmanager_(receivers|watchdog)|exporter_modules|application_\w+_applications")
 SECRET_NAME = re.compile(
     r"(^|_)(password|passphrase|secret|token|cookie|gossip_key|encryption_key|secret_key|credential)s?$|^gateway_api_key$"
 )
@@ -116,7 +114,7 @@ def ansible_version(inventory: Inventory) -> list[Problem]:
 
 
 def is_secret(inventory: Inventory, name: str) -> bool:
-    if SECRET_NAME.search(name) or CONTAINS_SECRETS.fullmatch(name):
+    if SECRET_NAME.search(name):
         return True
     role = owning_role(name, inventory.roles)
     return bool(role and inventory.roles[role].options.get(name, {}).get("no_log"))

@@ -512,7 +512,7 @@ CASES = [
     ),
     Case(
         "a wrong type, whose value is not shown because it may be a secret",
-        put(alertmanager_watchdog="https://example.com/ping/secret"),
+        both(watching("monitoring"), put(alertmanager_watchdog="https://example.com/ping/secret")),
         ("alertmanager_watchdog must be of type dict",),
     ),
     Case(
