@@ -7,7 +7,10 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-import yaml
+try:
+    import yaml
+except ImportError:  # only the controller reads these files, and it has PyYAML
+    yaml = None  # type: ignore[assignment]  # never used without PyYAML
 
 from ..common.problems import name_list
 from . import own_name, services

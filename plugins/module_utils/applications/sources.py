@@ -10,7 +10,10 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-import yaml
+try:
+    import yaml
+except ImportError:  # only the controller reads these files, and it has PyYAML
+    yaml = None  # type: ignore[assignment]  # never used without PyYAML
 
 from ..common import limits
 from ..common.redaction import is_secret_name, secret_values

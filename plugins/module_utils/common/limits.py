@@ -4,8 +4,12 @@ from __future__ import annotations
 
 import os
 from pathlib import Path
+from typing import Any
 
-import yaml
+try:
+    import yaml
+except ImportError:  # only the controller reads these files, and it has PyYAML
+    yaml = None  # type: ignore[assignment]  # never used without PyYAML
 
 HOSTS = 1000
 SERVICES = 500
@@ -13,7 +17,7 @@ ADDRESSES = 500
 NESTING = 50
 VALUES = 100_000
 MEBIBYTES = 4
-LOADER = getattr(yaml, "CBaseLoader", yaml.BaseLoader)
+LOADER: Any = getattr(yaml, "CBaseLoader", None) or getattr(yaml, "BaseLoader", None)
 REMEDY = "Reduce or split the input. See docs/lookup/compose.md#limits."
 
 
