@@ -23,7 +23,7 @@ releases:
         - Phase 1 of a migration rehearses the rollback of volumes and PostgreSQL. A rollback keeps a volume's old files.
         - The migration report names functions that rely on ``search_path``, and clients that would lose ``BYPASSRLS``.
       security_fixes:
-        - With ansible-core 2.22, an error of ``migration_rabbitmq`` no longer shows the password of the shovels' user.
+        - With ansible-core 2.22, an error of ``migration_rabbitmq`` no longer shows the password of the shovels' user, and reports mask the secrets in the errors that they quote.
         - The hosts and the bucket remember revoked keys. No checkout, recovery or rebuild restores one without ``platform_restore_keys``.
         - A picked commit no longer stands for the earlier commits, and a run that has lost its lock stops even if the lock is free.
         - A deployment fails while the edge gives more access than ``routes`` allows.
@@ -33,6 +33,7 @@ releases:
         - After a former leader's host returns, ``redis.service.consul`` and ``postgresql-rw.service.consul`` no longer include it for up to 2 minutes.
         - The playbook ``failover_test`` waits until Consul lists one leader. Before, it could expect two after every fault, and fail.
         - With ansible-core 2.22, the output no longer shows ``$REDACTED$`` in place of ``http``, numbers and applications' names.
+        - A former PostgreSQL leader no longer stays in ``start failed`` when a reload at boot coincides with its ``pg_rewind``.
         - With PyYAML 6.0.5, preflight again names a file that is nested more than 1,000 levels deep.
         - Names under ``.consul`` survive DHCP renewals and reboots, whichever program manages ``resolv.conf``.
         - The playbook ``move_memory`` no longer reports an incomplete rebalancing when an agent creates a collection meanwhile.

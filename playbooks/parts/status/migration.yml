@@ -25,4 +25,4 @@
       rescue:
         - name: Report that the migration state is unavailable
           ansible.builtin.debug:
-            msg: "The migration state could not be read from Consul: {{ ansible_failed_result.msg | default('') }}"
+            msg: "The migration state could not be read from Consul: {{ ansible_failed_result.msg | default('') | sutazai.platform.masked }}"

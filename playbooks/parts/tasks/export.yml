@@ -25,4 +25,4 @@
       ansible.builtin.set_fact:
         __drift: >-
           {{ __drift | default([]) + [{'component': component.role, 'host': inventory_hostname, 'variable': '(state)',
-             'kind': 'unreadable', 'intended': none, 'live': ansible_failed_result.msg | default('no message') | string}] }}
+             'kind': 'unreadable', 'intended': none, 'live': ansible_failed_result.msg | default('no message') | sutazai.platform.masked}] }}

@@ -14,7 +14,7 @@
   rescue:
     - name: Record the health check's error
       ansible.builtin.set_fact:
-        __status_refusal: "{{ ansible_failed_result.msg | default('unknown') | string | trim }}"
+        __status_refusal: "{{ ansible_failed_result.msg | default('unknown') | sutazai.platform.masked | trim }}"
 
 - name: Record the component's status
   ansible.builtin.set_fact:

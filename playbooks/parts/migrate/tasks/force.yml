@@ -16,4 +16,4 @@
   rescue:
     - name: Record the error of {{ __migration_component }}
       ansible.builtin.set_fact:
-        __migration_failures: "{{ __migration_failures | combine({__migration_component: ansible_failed_result.msg | default('')}) }}"
+        __migration_failures: "{{ __migration_failures | combine({__migration_component: ansible_failed_result.msg | default('') | sutazai.platform.masked}) }}"

@@ -18,4 +18,5 @@
           kind: server
           name: "{{ groups[__migration_groups[__migration_component]] | first }}"
           status: blocking
-          reason: "The inventory of {{ __migration_component }} failed: {{ ansible_failed_result.msg | default('see the error above') }}"
+          reason: >-
+            The inventory of {{ __migration_component }} failed: {{ ansible_failed_result.msg | default('see the error above') | sutazai.platform.masked }}
