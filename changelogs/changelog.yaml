@@ -33,7 +33,7 @@ releases:
         - After a former leader's host returns, ``redis.service.consul`` and ``postgresql-rw.service.consul`` no longer include it for up to 2 minutes.
         - The playbook ``failover_test`` waits until Consul lists one leader. Before, it could expect two after every fault, and fail.
         - With ansible-core 2.22, the output no longer shows ``$REDACTED$`` in place of ``http``, numbers and applications' names.
-        - A former PostgreSQL leader no longer stays in ``start failed`` when a reload at boot coincides with its ``pg_rewind``.
+        - Patroni is no longer reloaded at boot, which could fail a former leader's ``pg_rewind`` and leave it in ``start failed``.
         - With PyYAML 6.0.5, preflight again names a file that is nested more than 1,000 levels deep.
         - Names under ``.consul`` survive DHCP renewals and reboots, whichever program manages ``resolv.conf``.
         - The playbook ``move_memory`` no longer reports an incomplete rebalancing when an agent creates a collection meanwhile.

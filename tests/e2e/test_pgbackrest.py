@@ -95,13 +95,3 @@ def test_the_database_archives_and_can_be_restored_from_it(node):
     assert "archive-push" in sql("SHOW archive_command")
     assert "archive-get" in sql("SHOW restore_command") or sql("SELECT pg_is_in_recovery()") == "f"
     assert sql("SELECT count(*) FROM pg_settings WHERE pending_restart") == "0"
-
-
-def test_pg_rewind_finds_the_restore_command_without_patronis_file(node):
-    """A reload at boot removes the command from postgresql.conf, while pg_rewind already relies on it."""
-    if "postgresql" not in node.groups:
-        pytest.skip("not a database host")
-    data = node.run("runuser -u postgres -- psql -XAtc 'show data_directory'").strip()
-    program = f"/usr/lib/postgresql/$(cat {data}/PG_VERSION)/bin/postgres"
-    options = f"-D {data} -C restore_command --config-file={data}/postgresql.base.conf"
-    assert "patroni-archive-get" in node.run(f"cd / && runuser -u postgres -- {program} {options}")
