@@ -19,6 +19,7 @@ def test_two_hosts_have_every_acknowledged_write(ledger, host):
         ledger.wait_for_service()
         ledger.check()  # the third host's disk may never come back
     wait_until_settled()
+    assert " pid=0 " in on_host(host, "systemctl show --property=ExecReload patroni"), "a reload can fail pg_rewind"
     for service, role in (("redis", "Redis"), ("postgresql-rw", "PostgreSQL")):
         resolved = on_host(host, f"getent ahostsv4 {service}.service.consul")
         assert {line.split()[0] for line in resolved.splitlines()} == {address_of(leader(role))}
