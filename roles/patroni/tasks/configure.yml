@@ -35,6 +35,8 @@
       - {path: "{{ __patroni_role_change_directory }}", state: directory, mode: "0755"}
       - path: "{{ __patroni_drop_in }}"
         content: "{{ lookup('sutazai.platform.template', 'unit.conf.j2') }}"
+      - path: "{{ __patroni_drop_in | dirname }}/sutazai-reload.conf" # a change of this file needs no restart
+        content: "{{ lookup('sutazai.platform.template', 'reload.conf.j2') }}"
       - path: "{{ __patroni_role_change }}"
         content: "{{ lookup('ansible.builtin.file', 'patroni-role-change') }}"
         mode: "0755"

@@ -10,6 +10,8 @@ from tests.e2e.gate.life import DIRECTORY
 from tests.e2e.small_lab import HOSTS, LAB, address_of, killed, leader, on_host, play, wait_until_settled
 
 HOLD_SECONDS = 40
+#: If one of these reloads reached Patroni at the start of a former leader's pg_rewind, the member would not return.
+RELOAD_WHILE_STARTING = "timeout 100 sh -c 'until pg_isready -q; do systemctl reload patroni; sleep 0.5; done'"
 
 
 @pytest.mark.parametrize("host", HOSTS)
@@ -18,8 +20,8 @@ def test_two_hosts_have_every_acknowledged_write(ledger, host):
     with killed(host):
         ledger.wait_for_service()
         ledger.check()  # the third host's disk may never come back
+    on_host(host, RELOAD_WHILE_STARTING)
     wait_until_settled()
-    assert " pid=0 " in on_host(host, "systemctl show --property=ExecReload patroni"), "a reload can fail pg_rewind"
     for service, role in (("redis", "Redis"), ("postgresql-rw", "PostgreSQL")):
         resolved = on_host(host, f"getent ahostsv4 {service}.service.consul")
         assert {line.split()[0] for line in resolved.splitlines()} == {address_of(leader(role))}
