@@ -158,14 +158,15 @@ clock:
 
 import os
 
-from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.sutazai.platform.plugins.module_utils.common.redacting_module import RedactingModule
 from ansible_collections.sutazai.platform.plugins.module_utils.consul.host import forwarder_problems
 from ansible_collections.sutazai.platform.plugins.module_utils.ollama import gpus, model_files
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight import apt_sources, host_state, reachability
 
 
 def main() -> None:
-    module = AnsibleModule(
+    # The URLs may contain passwords. With no_log, ansible-core 2.22 would mask them in the messages that name them.
+    module = RedactingModule(
         argument_spec={
             "ports": {"type": "list", "elements": "int", "default": []},
             "directories": {"type": "list", "elements": "str", "default": []},
@@ -175,8 +176,8 @@ def main() -> None:
                 "type": "list",
                 "elements": "dict",
                 "options": {
-                    "url": {"type": "str", "required": True, "no_log": True},
-                    "proxy": {"type": "str", "default": "", "no_log": True},
+                    "url": {"type": "str", "required": True},
+                    "proxy": {"type": "str", "default": ""},
                     "no_proxy": {"type": "list", "elements": "str", "default": []},
                     "timeout_seconds": {"type": "int", "default": 60},
                 },
@@ -188,8 +189,8 @@ def main() -> None:
                 "options": {
                     "ollama": {"type": "str"},
                     "path": {"type": "path"},
-                    "url": {"type": "str", "no_log": True},
-                    "proxy": {"type": "str", "default": "", "no_log": True},
+                    "url": {"type": "str"},
+                    "proxy": {"type": "str", "default": ""},
                     "no_proxy": {"type": "list", "elements": "str", "default": []},
                     "timeout_seconds": {"type": "int", "default": 60},
                 },
@@ -198,7 +199,7 @@ def main() -> None:
                 "type": "dict",
                 "options": {
                     "packages": {"type": "list", "elements": "str", "required": True},
-                    "settings": {"type": "str", "required": True, "no_log": True},
+                    "settings": {"type": "str", "required": True},
                 },
             },
             "disk_path": {"type": "path", "default": "/var/lib"},

@@ -50,6 +50,7 @@ def test_each_host_requests_only_the_files_that_it_will_download(tmp_path):
         model = {"name": "m", "url": url.replace("//", "//me:hunter2@") + "/model", "files": {"a": SHA256, "b": SHA256}}
         hosts = {
             "installed": {},
+            "lacking": {},
             "supplied": {"platform_artifact_directory": str(tmp_path)},
             "mirrored": {"platform_artifact_mirror": f"{url}/mirror"},
             "proxied": {"platform_download_proxy": proxy},
@@ -66,9 +67,10 @@ def test_each_host_requests_only_the_files_that_it_will_download(tmp_path):
         done = run_ansible("ansible-playbook", "-i", f"{tmp_path}/hosts.json", f"{tmp_path}/play.yml", "--check", "-v")
     output = done.stdout + done.stderr
     assert done.returncode == 0, output
-    assert (sorted(direct), proxied) == (sorted([*files, "/model/b"]), [f"{url}/proxied"])
+    assert (sorted(direct), proxied) == (sorted([*files, "/model/b", "/lacking"]), [f"{url}/proxied"])
     assert output.count('"found.state.download_problems": []') == 4
     assert f"models cannot download {url}/model/b: HTTP 404 Not Found." in output
+    assert f"lacking cannot download {url}/lacking: HTTP 404 Not Found." in output
     assert "hunter2" not in output
     assert "Preflight cannot check" not in output
 
