@@ -23,7 +23,7 @@ releases:
         - Phase 1 of a migration rehearses the rollback of volumes and PostgreSQL. A rollback keeps a volume's old files.
         - The migration report names functions that rely on ``search_path``, and clients that would lose ``BYPASSRLS``.
       security_fixes:
-        - With ansible-core 2.22, an error of ``migration_rabbitmq`` no longer shows the password of the shovels' user, and reports mask the secrets in the errors that they quote.
+        - With ansible-core 2.22, an error of ``migration_rabbitmq`` no longer shows the password of the shovels' user, and reports and exports mask the secrets that they quote.
         - The hosts and the bucket remember revoked keys. No checkout, recovery or rebuild restores one without ``platform_restore_keys``.
         - A picked commit no longer stands for the earlier commits, and a run that has lost its lock stops even if the lock is free.
         - A deployment fails while the edge gives more access than ``routes`` allows.
@@ -32,8 +32,8 @@ releases:
       bugfixes:
         - After a former leader's host returns, ``redis.service.consul`` and ``postgresql-rw.service.consul`` no longer include it for up to 2 minutes.
         - The playbook ``failover_test`` waits until Consul lists one leader. Before, it could expect two after every fault, and fail.
-        - With ansible-core 2.22, the output no longer shows ``$REDACTED$`` in place of ``http``, numbers and applications' names.
-        - Patroni is no longer reloaded at boot, which could fail a former leader's ``pg_rewind`` and leave it in ``start failed``.
+        - With ansible-core 2.22, the output no longer shows ``$REDACTED$`` in place of ``http``, numbers, applications' names and download URLs.
+        - A reload of Patroni waits up to 2 minutes for PostgreSQL, and a boot needs none. A reload could fail a former leader's ``pg_rewind``.
         - With PyYAML 6.0.5, preflight again names a file that is nested more than 1,000 levels deep.
         - Names under ``.consul`` survive DHCP renewals and reboots, whichever program manages ``resolv.conf``.
         - The playbook ``move_memory`` no longer reports an incomplete rebalancing when an agent creates a collection meanwhile.

@@ -58,7 +58,7 @@
         content: |
           ---
           # Exported from {{ platform_name }} by sutazai.platform.export. Add the secrets yourself.
-          {{ item.value | to_nice_yaml(indent=2, width=120) }}
+          {{ item.value | to_nice_yaml(indent=2, width=120) | sutazai.platform.masked }}
         mode: "0600"
       loop: "{{ __files }}"
       loop_control:

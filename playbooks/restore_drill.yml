@@ -68,7 +68,7 @@
           when: __component in ['all', 'controller']
         - name: Write the drill's report
           ansible.builtin.copy:
-            content: "{{ __results | to_nice_json }}\n"
+            content: "{{ __results | to_nice_json | sutazai.platform.masked }}\n"
             dest: "{{ drill_report_file }}"
             mode: "0600"
           delegate_to: localhost

@@ -83,7 +83,7 @@
              + __status_report.first_full_disk.warnings | default([]) }}
     - name: Write the report to status_report_file
       ansible.builtin.copy:
-        content: "{{ __status_report | to_nice_json }}"
+        content: "{{ __status_report | to_nice_json | sutazai.platform.masked }}"
         dest: "{{ status_report_file }}"
         mode: "0644"
       when: status_report_file is defined

@@ -8,7 +8,7 @@ name: masked
 short_description: Replace the secrets that Ansible knows in a text
 version_added: 0.4.0
 description:
-  - Use it for an error message that is written to a report. Since ansible-core 2.22, only the output is masked, not a module's result.
+  - Use it for a report that quotes the results or errors of modules. Since ansible-core 2.22, only the output is masked, not a module's result.
   - With earlier versions, it returns the text unchanged, because modules mask their own results.
 options:
   _input:

@@ -12,7 +12,7 @@
 - name: Write the migration report on the controller
   ansible.builtin.copy:
     dest: "{{ __migration_report_file }}"
-    content: "{{ lookup('ansible.builtin.template', 'report.md.j2') }}"
+    content: "{{ lookup('ansible.builtin.template', 'report.md.j2') | sutazai.platform.masked }}"
     mode: "0600"
   delegate_to: localhost
   become: false
