@@ -9,11 +9,12 @@ from __future__ import annotations
 
 import fcntl
 import os
+import re
 import shutil
 import subprocess
 import sys
 import tempfile
-from importlib.metadata import version
+from importlib.metadata import distribution, version
 from pathlib import Path
 
 from lab.settings import load
@@ -86,6 +87,15 @@ def provide_pip(home: Path) -> None:
     (cache / "get_pip_25_2.py").write_text(GET_PIP, encoding="utf-8")
 
 
+def copy_ansible_test(directory: Path) -> None:
+    """Copies ansible-test, and makes its check pylint take dill from PyPI instead of an unreleased commit on GitHub."""
+    installed = Path(str(distribution("ansible-core").locate_file("")))
+    shutil.copytree(installed / "ansible_test", directory / "ansible_test")
+    (directory / "ansible").symlink_to(installed / "ansible")
+    pins = directory / "ansible_test/_data/requirements/sanity.pylint.txt"
+    pins.write_text(re.sub(r"(?m)^dill @ .*", "dill==0.4.1", pins.read_text(encoding="utf-8")), encoding="utf-8")
+
+
 def main() -> int:
     provide_pip(HOME)
     python = f"{sys.version_info.major}.{sys.version_info.minor}"
@@ -94,7 +104,7 @@ def main() -> int:
         print(f"SKIPPED {name}: {reason}", flush=True)
         argv += ["--skip-test", name]
     environment = {**os.environ, "HOME": str(HOME)}
-    for variable in ("ANSIBLE_CONFIG", "ANSIBLE_INJECT_FACT_VARS", "PYTHONPATH"):
+    for variable in ("ANSIBLE_CONFIG", "ANSIBLE_INJECT_FACT_VARS"):
         environment.pop(variable, None)
     # Outside of the checkout: inside, ansible-test finds the checkout's git and takes the copy for ignored files.
     with (HOME / "lock").open("w") as lock, tempfile.TemporaryDirectory(prefix="sanity-") as directory:
@@ -102,6 +112,8 @@ def main() -> int:
         collection = Path(directory) / "ansible_collections" / "sutazai" / "platform"
         copy(collection)
         ignore(collection)
+        environment["PYTHONPATH"] = f"{directory}/tools"
+        copy_ansible_test(Path(environment["PYTHONPATH"]))
         return subprocess.run(argv + sys.argv[1:], cwd=collection, env=environment, check=False).returncode
 
 
