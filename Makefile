@@ -7,6 +7,8 @@ BIN := $(VENV)/bin
 export PATH := $(CURDIR)/$(BIN):$(PATH)
 # Without compiled modules, Python compiles all of Ansible anew whenever it starts: twice the time.
 unexport PYTHONDONTWRITEBYTECODE
+# ansible-core 2.22 imports DSA, which cryptography 51 deprecates.
+export PYTHONWARNINGS ?= ignore:DSA is deprecated
 
 include lab/lab.mk
 include tests/tests.mk
