@@ -187,8 +187,8 @@ def run_gate(only: Sequence[str], sources: Mapping[str, str], run: Run) -> float
         if not resumed:
             (PROGRESS / f"{name}.passed").unlink(missing_ok=True)
             results[name] = {"seconds": 0, "load": [], "gaps": {}, "sources": sources[name]}
-        elif results[name]["sources"] != sources[name]:  # its first tests passed on other sources
-            results[name]["sources"] = ""
+        elif results[name]["sources"] != sources[name]:  # the tests that it skips have passed on other sources
+            results[name]["sources"] = "" if (PROGRESS / f"{name}.passed").exists() else sources[name]
         results[name] |= {"passed": False, "resumed": resumed, "evidence": ""}
         try:
             run_one(name, results[name], run)
