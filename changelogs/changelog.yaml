@@ -43,6 +43,7 @@ releases:
         - A search of agent memory no longer returns outdated passages from a former PostgreSQL leader that wakes up from a freeze.
         - Restores, deployments and drains no longer fail with "update out of sequence" when Swarm has changed only the status of a node or service.
         - A deployment spreads an application's replicas if they all share a node, as they may after a host was down.
+        - The playbook ``recover`` restarts Docker on the last Swarm manager. Before, that node could hang, and neither start nor stop containers.
         - A recovery that is rejected no longer stops another operator's run.
         - A backup that is dated in the future no longer counts as the newest.
         - After ``uninstall`` with kept data, applications no longer fail with "network ... exists" in the next installation.

@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.sutazai.platform.plugins.module_utils.common.commands import ask
 from ansible_collections.sutazai.platform.plugins.module_utils.recovery import host
 from ansible_collections.sutazai.platform.plugins.module_utils.recovery.model import Cluster, Plan, Step
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import Engine, update_spec
@@ -29,7 +30,7 @@ def plan(cluster: Cluster) -> Plan:
         return Plan("The quorum is intact. The lost managers are removed.", steps=[Step(first, "forget", addresses)])
     others = [name for name in cluster.survivors if name != chosen]
     return Plan(
-        f"{chosen} becomes the only manager, and keeps the services, networks, secrets and configs."
+        f"{chosen} becomes the only manager, restarts its containers, and keeps the services, networks, secrets and configs."
         + (f" {', '.join(others)} rejoins, which restarts its containers." if others else ""),
         [f"Service changes that {chosen} had not received, normally those of the last second."],
         [
@@ -43,9 +44,18 @@ def plan(cluster: Cluster) -> Plan:
 
 
 def force_new_cluster(module: AnsibleModule, address: str) -> None:
+    """Makes this host the only manager, and restarts Docker.
+
+    Without the restart, Docker's overlay networking can stay off. Tasks on such networks are then rejected until the node
+    deadlocks, and neither starts nor stops any task.
+    """
     listen = f"{address}:{MANAGER_PORT}"
     host.run(
         module, "docker", "swarm", "init", "--force-new-cluster", "--advertise-addr", listen, "--listen-addr", listen
+    )
+    host.run(module, "systemctl", "restart", "docker")
+    host.wait_until(
+        lambda: ask(module, ["docker", "node", "ls"])[0] == 0, "Swarm has no leader. Check `journalctl -u docker`."
     )
 
 

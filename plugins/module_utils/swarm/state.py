@@ -124,7 +124,7 @@ def choose_seed(found: dict[str, Local | None], order: list[str]) -> tuple[str, 
         raise CannotForm(
             f"{', '.join(members)} already belong to a Swarm that has no working manager in swarm_managers. The Swarm "
             "has probably lost quorum. Start the missing managers. If they are permanently lost, run `docker swarm "
-            "init --force-new-cluster` on a manager that still has its data."
+            "init --force-new-cluster` on a manager that still has its data, and then restart Docker there."
         )
     return order[0], True
 
