@@ -17,6 +17,8 @@ import tempfile
 from importlib.metadata import distribution, version
 from pathlib import Path
 
+import yaml
+
 from lab.settings import load
 from tests.tools.run import CHECKOUT
 from tests.tools.stages import tracked
@@ -60,9 +62,11 @@ def copy(collection: Path) -> None:
 
 
 def ignore(collection: Path) -> None:
-    """The collection is Apache-2.0, modules included; ansible-test only knows the licence of Ansible's own."""
+    """Writes the ignore file: pylint's exemptions, and the GPL header, which this Apache-2.0 collection does not have."""
     plugins = [path for kind in ("modules", "callback", "lookup") for path in collection.glob(f"plugins/{kind}/*.py")]
     lines = [f"{path.relative_to(collection)} validate-modules:missing-gplv3-license\n" for path in sorted(plugins)]
+    exemptions = yaml.safe_load((CHECKOUT / "tests/pylint_exemptions.yml").read_text(encoding="utf-8"))
+    lines += [f"{path} pylint:{rule}\n" for rule, paths in exemptions.items() for path in paths]
     directory = collection / "tests" / "sanity"
     directory.mkdir(parents=True, exist_ok=True)
     (directory / f"ignore-{'.'.join(version('ansible-core').split('.')[:2])}.txt").write_text(

@@ -156,7 +156,7 @@ SUITES = {
     ),
     "compatibility": Suite(
         "All checks of `ansible-test sanity`, and the oldest supported Ansible",
-        ("plugins", "meta/runtime.yml", "requirements.txt", "tests/oldest.txt"),
+        ("plugins", "meta/runtime.yml", "requirements.txt", "tests/oldest.txt", "tests/pylint_exemptions.yml"),
         [],
         lambda: [stages.SANITY, stages.OLDEST],
     ),
