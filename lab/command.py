@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import shutil
 import signal
@@ -75,8 +76,11 @@ def start(
     )
 
 
-def stop(process: subprocess.Popen[bytes], seconds: float = 10) -> None:
-    """End a program that we started, politely first."""
+def stop(process: subprocess.Popen[bytes] | subprocess.Popen[str], seconds: float = 10) -> None:
+    """Interrupts a program, and kills it if it has not exited after `seconds`."""
+    # Ctrl-C may have reached it already. A second SIGINT would kill Ansible before it has stopped its workers.
+    with contextlib.suppress(subprocess.TimeoutExpired):
+        process.wait(1)
     if process.poll() is None:
         process.send_signal(signal.SIGINT)
         try:

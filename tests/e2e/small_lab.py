@@ -16,6 +16,7 @@ import pytest
 import yaml
 
 from lab import converge, installed, inventory, settings
+from lab.command import stop
 from tests.e2e.conftest import CHECKOUT
 from tests.e2e.ledger import Edge, Ledger, eventually
 
@@ -41,9 +42,13 @@ def play(name: str, *arguments: str, lab: settings.Settings = LAB, fails: bool =
     command, environment = [*converge.command(lab, name), *arguments], os.environ | converge.environment(lab)
     print(f"{time.strftime('%T')} {name} is running. Its output is in {log.relative_to(CHECKOUT)}.")
     with log.open("a", 1) as file, subprocess.Popen(command, cwd=CHECKOUT, env=environment, **pipes) as process:
-        for line in process.stdout:
-            lines.append(line)
-            file.write(f"{time.time() - began:7.1f} {line}")
+        try:
+            for line in process.stdout:
+                lines.append(line)
+                file.write(f"{time.time() - began:7.1f} {line}")
+        except BaseException:
+            stop(process)
+            raise
     print(f"{time.strftime('%T')} {name} {' '.join(arguments):.80}: {time.time() - began:.0f} s")
     output = "".join(lines)
     if bool(process.returncode) != fails:
