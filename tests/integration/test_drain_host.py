@@ -34,12 +34,14 @@ def platform(tmp_path):
 
 @pytest.mark.parametrize("host", DRAINED)
 def test_each_component_of_the_host_and_of_no_other(platform, host):
-    done = platform.passes(drain_host=host)
+    done = platform.passes(drain_host=host, unhealthy="agent-2" if host == "lb-1" else "lb-1")
     assert platform.noted() == [f"{words} {host}" for words in DRAINED[host]]
     assert f"{host} can be switched off" in done.stdout
 
 
-@pytest.mark.parametrize(("host", "unhealthy"), [("pg-1", "pg-2"), ("lb-1", "consul-2")])
+@pytest.mark.parametrize(
+    ("host", "unhealthy"), [("pg-1", "pg-2"), ("lb-1", "consul-2"), ("lb-1", "lb-2"), ("agent-1", "agent-2")]
+)
 def test_a_cluster_that_does_not_serve_without_it_keeps_it(platform, host, unhealthy):
     assert platform.run(drain_host=host, unhealthy=unhealthy).returncode != 0
     assert platform.noted() == []
