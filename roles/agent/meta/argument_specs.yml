@@ -312,7 +312,7 @@ argument_specs:
         type: int
         default: 4194304
       agent_limits_unfinished_per_tenant:
-        description: Maximum number of one tenant's unfinished chat and embedding requests, over all agents. More get 429. V(0) means no limit.
+        description: Maximum number of one tenant's unfinished chat, embedding and memory requests, over all agents. More get 429. V(0) means no limit.
         type: int
         default: 256
       agent_limits_tasks_per_tenant:
@@ -326,7 +326,7 @@ argument_specs:
         type: bool
         default: false
       agent_consumer_limits:
-        description: Limits of API consumers, over all agents. A consumer without an entry has none. See C(docs/run/routes.md#see-the-token-usage).
+        description: Limits of API consumers, over all agents. A consumer without an entry has none. See C(docs/run/routes.md#limit-a-consumer).
         type: list
         elements: dict
         default: []

@@ -105,7 +105,7 @@ argument_specs:
               or C(memory_per_child_bytes) is set.
             type: bool
           concurrency:
-            description: Number of worker processes, which is the number of concurrent tasks. If C(together) is true, this number applies to each partition.
+            description: Number of worker processes, which is the number of concurrent tasks. With C(partitions), it must be 1, for each partition.
             type: int
           concurrency_max:
             description: >-
