@@ -30,7 +30,7 @@ releases:
         - Templates, links and ``driver_opts`` no longer let an application reach paths outside ``allow.host_paths`` or ``allow.controller_paths``.
         - Preflight warns about an application's secrets that Git would store in plain text.
       bugfixes:
-        - The playbook ``drain_host`` checks the other load balancers, gateways, Fabio instances and registries before it stops anything. Without ``platform_vip``, it could stop the last load balancer.
+        - The playbooks ``drain_host`` and ``rolling_reboot`` first check the other load balancers, gateways, Fabio instances and registries. Without ``platform_vip``, they could stop the last load balancer.
         - After a former leader's host returns, ``redis.service.consul`` and ``postgresql-rw.service.consul`` no longer include it for up to 2 minutes.
         - The playbook ``failover_test`` waits until Consul lists one leader. Before, it could expect two after every fault, and fail.
         - With ansible-core 2.22, the output no longer shows ``$REDACTED$`` in place of ``http``, numbers, applications' names and download URLs.

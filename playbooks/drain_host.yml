@@ -26,23 +26,10 @@
   vars:
     replace_host: "{{ drain_host }}"
 
-- name: Verify that other hosts can take the host's requests
-  hosts: >-
-    {{ ['load_balancers', 'gateways', 'fabio', 'registry'] | select('in', groups) | map('extract', groups)
-       | select('contains', drain_host | default('')) | flatten | difference([drain_host | default('')]) }}
-  become: true
-  gather_subset: [min, network, hardware, virtual]
-  any_errors_fatal: true
-  tasks:
-    - name: Verify each service that takes over requests
-      ansible.builtin.include_role:
-        name: "sutazai.platform.{{ __peer.role }}"
-        tasks_from: verify
-      loop: "{{ groups | sutazai.platform.roles_with('drain', inventory_hostname, gateway_engine | default('')) }}"
-      loop_control:
-        loop_var: __peer
-        label: "{{ __peer.role }}"
-      when: __peer.role in ['haproxy', 'envoy_gateway', 'kong', 'fabio', 'registry'] and drain_host in groups[__peer.group]
+- name: Verify that other hosts can take over the host's requests
+  ansible.builtin.import_playbook: parts/drain/peers.yml
+  vars:
+    __draining: ["{{ drain_host | default('') }}"]
 
 - name: Take the host out of service
   hosts: "{{ drain_host | default('localhost') }}"

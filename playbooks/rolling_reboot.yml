@@ -26,6 +26,11 @@
       ansible.builtin.include_tasks: parts/reboot/tasks/reboot_turn.yml
       when: not ansible_check_mode
 
+- name: Verify that the hosts without a reboot can take over requests
+  ansible.builtin.import_playbook: parts/drain/peers.yml
+  vars:
+    __draining: "{{ groups['rolling_reboot_due'] | default([]) }}"
+
 - name: Plan the reboot order
   hosts: "{{ 'rolling_reboot_due' | sutazai.platform.existing_groups(groups) }}"
   become: true

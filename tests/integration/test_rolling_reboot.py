@@ -96,6 +96,12 @@ def test_only_what_needs_it(platform):
     assert platform.noted() == []
 
 
+def test_an_unhealthy_peer_without_a_reboot_stops_the_run(platform):
+    state = {"gw-2": {"reboot_reasons": ["its libraries are old"]}}
+    assert "inventory_hostname != unhealthy" in platform.fails(state, unhealthy="gw-1")
+    assert platform.noted() == []
+
+
 def test_a_second_run_goes_on_where_the_first_ended(platform):
     done = platform.run(rolling_reboot_when="always", lost=["gw-1"])
     assert done.returncode != 0
