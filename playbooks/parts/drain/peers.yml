@@ -3,7 +3,7 @@
 - name: Verify the hosts that take over requests during the drain
   hosts: >-
     {{ ['load_balancers', 'gateways', 'fabio', 'registry'] | select('in', groups) | map('extract', groups)
-       | reject('subset', groups['all'] | difference(__draining)) | flatten | difference(__draining) }}
+       | reject('subset', groups['all'] | difference(__draining | default([]))) | flatten | difference(__draining | default([])) }}
   become: true
   gather_subset: [min, network, hardware, virtual]
   any_errors_fatal: true
