@@ -333,31 +333,28 @@ def resize(nodes: list[Node], slots: dict[str, int], master_of: dict[str, str], 
 def _keep_data(
     candidates: dict[str, list[str]], domain: dict[str, str], room: dict[str, int], most: int
 ) -> dict[str, str]:
-    """Who keeps each master's slots: itself or one of its replicas, so that no failure domain gets more than its room.
+    """Returns the node that keeps each master's slots, the master or one of its replicas, within the capacity of each failure domain.
 
-    A bipartite matching of the masters' data to places in failure domains. Masters stay where they can; where one can't, another may have to
-    hand over too (an augmenting path), which costs a failover and spares moving the data.
+    The matching has the fewest failovers, so each failover leaves a shorter plan. Otherwise, the next plan could undo that failover.
     """
     keeper: dict[str, str] = {}
 
     def occupants(where: str) -> list[str]:
         return [master for master, name in keeper.items() if domain[name] == where]
 
-    def place(master: str, seen: set[str]) -> bool:
-        open_ones = [name for name in candidates[master] if domain[name] not in seen]
-        for name in open_ones:
-            if len(occupants(domain[name])) < room[domain[name]]:
-                keeper[master] = name
-                return True
-        for name in open_ones:
-            if domain[name] in seen:
-                continue
-            seen.add(domain[name])
-            for other in occupants(domain[name]):
-                if other != master and place(other, seen):
-                    keeper[master] = name
-                    return True
-        return False
+    def place(master: str) -> None:
+        """Adds a master along the augmenting path with the fewest failovers, if a path exists."""
+        cheapest: dict[str, tuple[int, dict[str, str]]] = {}  # by the domain in which the path ends
+        pending: deque[tuple[str, int, dict[str, str]]] = deque([(master, 0, {})])
+        while pending:
+            moved, failovers, before = pending.popleft()
+            for name in candidates[moved]:
+                where, cost, path = domain[name], failovers + (name != moved), {**before, moved: name}
+                if where not in cheapest or cost < cheapest[where][0]:
+                    cheapest[where] = (cost, path)
+                    pending += [(one, cost - (keeper[one] != one), path) for one in occupants(where) if one not in path]
+        if ends := [found for where, found in cheapest.items() if len(occupants(where)) < room[where]]:
+            keeper.update(min(ends, key=lambda found: found[0])[1])
 
     first = list(candidates)[:most]
     for master in first:
@@ -365,7 +362,7 @@ def _keep_data(
             keeper[master] = master
     for master in [*first, *list(candidates)[most:]]:
         if len(keeper) < most and master not in keeper:
-            place(master, set())
+            place(master)
     return keeper
 
 

@@ -32,6 +32,13 @@ def test_the_same_nodes_stay_as_they_are():
     assert (target.masters, target.master_of, target.promoted, target.reset) == (("a", "b", "c"), LINKS_OF_SIX, {}, ())
 
 
+def test_two_masters_in_one_rack_take_the_fewest_failovers():
+    """A plan with three failovers made b and c take over from each other without end."""
+    nodes = named(*"abcdefgh", a="2", b="0", c="1", d="2", e="3", f="0", g="1", h="2")
+    target = resize(nodes, dict.fromkeys("acfg", 4096), {"b": "c", "d": "g", "e": "a", "h": "f"})
+    assert target.promoted == {"d": "g", "e": "a"}
+
+
 def test_two_more_are_a_master_and_its_replica():
     target = resize([*SIX, Node("g", "10.0.0.7"), Node("h", "10.0.0.8")], SLOTS_OF_SIX, LINKS_OF_SIX)
     assert target.masters == ("a", "b", "c", "g")
