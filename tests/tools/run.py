@@ -81,13 +81,16 @@ class Run:
             return [need for need in needs if not self._passed.get(need, True)]
 
     def stop(self, why: str) -> None:
-        """Interrupt what runs, as Ctrl-C would: tests end the servers that they have started."""
+        """Interrupt the running steps as Ctrl-C would, so that tests stop their servers. Kill what runs on."""
         with self._changed:
             self.stopped_by = self.stopped_by or why
             processes = list(self._processes)
             self._changed.notify_all()
         for process in processes:
             process.send_signal(signal.SIGINT)
+        deadline = threading.Timer(END_SECONDS, self.kill)  # a Python that is still starting can lose the signal
+        deadline.daemon = True
+        deadline.start()
 
     def started(self, process: subprocess.Popen[str]) -> None:
         with self._changed:

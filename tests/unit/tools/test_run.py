@@ -22,15 +22,18 @@ def outcomes(run):
     return {f"{result.stage}: {result.step}": result.outcome for result in run.results}
 
 
-FAILS = python("fails", "print('the reason'); raise SystemExit(3)")
 PASSES = python("passes", "")
 
 
-def test_a_failure_ends_the_other_lane_and_shows_its_last_lines():
-    endless = python("endless", "import time\nprint('began', flush=True)\ntime.sleep(600)")
+@pytest.mark.parametrize("handler", ["default_int_handler", "SIG_IGN"])
+def test_a_failure_ends_the_other_lane_and_shows_its_last_lines(handler, monkeypatch):
+    monkeypatch.setattr(runner, "END_SECONDS", 0.5)
+    sleeps = f"import signal, time\nsignal.signal(2, signal.{handler})\nopen('started', 'w')\ntime.sleep(600)"
+    waits = "import os, time\nwhile not os.path.exists('started'): time.sleep(0.01)\nexit('the reason')"
+    endless, fails = python("endless", sleeps), python("fails", waits)
     run = Run(keep_going=False)
     lanes = [
-        [Part("a", lambda: [FAILS, PASSES])],
+        [Part("a", lambda: [fails, PASSES])],
         [Part("b", lambda: [endless]), Part("c", lambda: [PASSES])],
     ]
     run_lanes(lanes, run)
@@ -38,7 +41,7 @@ def test_a_failure_ends_the_other_lane_and_shows_its_last_lines():
     ended = outcomes(run)
     assert ended["a: fails"] == "failed"
     assert ended["a: passes"] == ended["c: passes"] == "not run"
-    assert ended["b: endless"] in ("interrupted", "not run")
+    assert ended["b: endless"] == "interrupted"
     said = summary(run.results, 1)
     assert "Last lines of a: fails:" in said
     assert "the reason" in said
