@@ -25,6 +25,7 @@
   ansible.builtin.import_playbook: parts/drain/others.yml
   vars:
     replace_host: "{{ drain_host }}"
+    __needed_workers: "{{ groups['agents'] | default([]) }}" # they take over the containers
 
 - name: Verify that other hosts can take over the host's requests
   ansible.builtin.import_playbook: parts/drain/peers.yml

@@ -69,9 +69,6 @@
 - name: Verify that the clusters are healthy without the host
   ansible.builtin.import_playbook: parts/drain/others.yml
 
-- name: Verify that the Swarm and the applications' Redis are healthy without the host
-  ansible.builtin.import_playbook: parts/replace/others.yml
-
 - name: Remove the old machine from Consul and the Swarm
   ansible.builtin.import_playbook: parts/replace/forget.yml
 

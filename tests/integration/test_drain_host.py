@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.integration.noting_roles import Platform
+from tests.integration.noting_roles import Platform, returning
 
 GROUPS = {
     "consul_servers": ["consul-1", "consul-2", "consul-3"],
@@ -23,7 +23,8 @@ ROLES = {word.split()[0] for words in DRAINED.values() for word in words}
 
 @pytest.fixture
 def platform(tmp_path):
-    made = Platform(tmp_path, "drain_host", GROUPS, {}, platform_vip="10.0.0.9")
+    modules = {"swarm_info": returning(healthy=True, problems=[])}
+    made = Platform(tmp_path, "drain_host", GROUPS, modules, platform_vip="10.0.0.9", platform_address="10.0.0.1")
     for role in ROLES:
         made.write(f"roles/{role}/tasks/drain.yml", [made.note(f"{role} {{{{ inventory_hostname }}}}")])
         made.write(f"roles/{role}/tasks/step_down.yml", [made.note(f"{role} step_down {{{{ inventory_hostname }}}}")])
@@ -44,4 +45,10 @@ def test_each_component_of_the_host_and_of_no_other(platform, host):
 )
 def test_a_cluster_that_does_not_serve_without_it_keeps_it(platform, host, unhealthy):
     assert platform.run(drain_host=host, unhealthy=unhealthy).returncode != 0
+    assert platform.noted() == []
+
+
+def test_an_unhealthy_swarm_stops_the_drain_before_any_service(platform):
+    platform.write("plugins/modules/swarm_info.py", returning(healthy=False, problems=["agent-2 is down."]))
+    assert "agent-2 is down." in platform.fails(drain_host="agent-1")
     assert platform.noted() == []

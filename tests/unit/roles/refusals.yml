@@ -183,7 +183,7 @@
 - file: playbooks/replace_host.yml
   safe: {replace_host: a, groups: {all: [a, b], redis: [a, b]}, hostvars: {a: {group_names: [redis]}}, __replace_ping: {ping: pong}}
   stops: [{replace_host: c}, {ansible_play_hosts_all: [a]}, {ansible_run_tags: [redis]}, {hostvars: {a: {group_names: [redis_removed]}}}, {__replace_ping: []}]
-  runs: [clusters are healthy, Swarm and the applications' Redis are healthy, Remove the old machine, Deploy]
+  runs: [clusters are healthy, Remove the old machine, Deploy]
 - file: playbooks/parts/replace/forget.yml
   safe: {replace_host: a, alive: false, failed: [], groups: {redis: [a, b]},
          hostvars: {a: {group_names: [redis], __replace_agent: {changed: "{{ alive }}"}},
@@ -192,8 +192,8 @@
   continues: [{alive: true, failed: [a]}]
   runs: [from Consul's members]
   skips: [{alive: true}]
-- file: playbooks/parts/replace/others.yml
-  safe: {replace_host: a, hostvars: {a: {__replace_swarm: {}}}, __replace_managers: {healthy: true}}
+- file: playbooks/parts/drain/others.yml
+  safe: {replace_host: a, groups: {swarm_managers: [b], agents: [a]}, __replace_managers: {healthy: true}}
   stops: [{__replace_managers: {healthy: false}}]
 - file: roles/celery/tasks/memory.yml
   task: lose their memory
