@@ -7,10 +7,12 @@ import uuid
 from types import SimpleNamespace
 
 import pytest
+from redis import Redis
 from redis.crc import key_slot
 from redis.exceptions import NoPermissionError
 
 from sutazai_runtime.clients import state as model
+from tests.integration import redis_servers
 
 
 @pytest.fixture(scope="module")
@@ -39,18 +41,26 @@ def test_names_that_would_move_a_key_to_another_slot_are_refused(name):
         model.agent_state(name)
 
 
-def test_a_master_without_slots_is_looked_up_again():
-    looked, called = [], []
-    client = SimpleNamespace(nodes_manager=SimpleNamespace(initialize=lambda: looked.append(1)))
-
-    def call():
-        called.append(1)
-        if len(called) == 1:
-            raise AttributeError("'NoneType' object has no attribute 'redis_connection'")
-        return "answer"
-
-    assert model.again_after_a_move(client, call) == "answer"
-    assert (len(looked), len(called)) == (1, 2)
+def test_a_redirect_to_a_master_that_the_client_does_not_know_is_followed(redis_settings, key):
+    client = model.connect(redis_settings)
+    source = client.get_node_from_key(key)
+    target = next(node for node in client.get_primaries() if node != source)
+    login = {
+        "username": "admin",
+        "password": redis_servers.PASSWORD,
+        "ssl": True,
+        "ssl_ca_certs": redis_settings.ca_file,
+    }
+    old, new = (Redis(node.host, node.port, **login) for node in (source, target))
+    slot = ("CLUSTER", "SETSLOT", key_slot(key.encode()))
+    new.execute_command(*slot, "IMPORTING", old.execute_command("CLUSTER", "MYID"))
+    old.execute_command(*slot, "MIGRATING", new.execute_command("CLUSTER", "MYID"))
+    try:
+        del client.nodes_manager.nodes_cache[target.name]
+        assert model.again_after_a_move(client, lambda: client.exists(key)) == 0
+    finally:
+        for server in (old, new):
+            server.execute_command(*slot, "STABLE")
     with pytest.raises(AttributeError, match="other"):
         model.again_after_a_move(client, lambda: SimpleNamespace().other)
 

@@ -42,7 +42,7 @@ class Clients:
         self.writer, self.reader = Paced(self.write, 0.005), Paced(self.read, 0.005)
 
     def call(self, command: str, *arguments: object) -> object:
-        """As an application has to call redis-py's cluster client (up to 8.1 at least).
+        """As an application has to call redis-py's cluster client (up to 8.2 at least).
 
         Sent on (ASK) to a node that has had no slots until now, the client doesn't know it and raises AttributeError, before it has sent
         anything. It learns of the node by reading the cluster's slots anew.
@@ -51,7 +51,7 @@ class Clients:
             try:
                 return getattr(self.client, command)(*arguments)
             except AttributeError as error:
-                if "redis_connection" not in str(error):
+                if "redis_connection" not in f"{error} {error.__context__}":
                     raise
                 time.sleep(0.05)
                 self.client.nodes_manager.initialize()

@@ -158,12 +158,15 @@ def _cluster(settings: RedisSettings, retry: Retry, options: Mapping[str, Any]) 
 
 
 def again_after_a_move(client: Client, call: Callable[[], T]) -> T:
-    """redis-py (8.1) meets a master that had no slots when it last looked with an AttributeError, before it has sent anything."""
+    """Calls again if a redirect names a master that redis-py does not know yet. The command has not run by then.
+
+    redis-py raises an AttributeError, and since 8.2 a second one while it handles the first.
+    """
     with tracing.part("redis"):
         try:
             return call()
         except AttributeError as error:
-            if "redis_connection" not in str(error) or isinstance(client, SentinelClient):
+            if "redis_connection" not in f"{error} {error.__context__}" or isinstance(client, SentinelClient):
                 raise
             client.nodes_manager.initialize()
             return call()
