@@ -25,7 +25,7 @@ DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 def certificates(directory: Path, *names: str) -> None:
     new = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1"
-    commands = [f"{new} -subj /CN=ca -keyout ca.key -out ca.crt"] + [
+    commands = [f"{new} -subj /CN=ca -keyout ca.key -out ca.crt -addext keyUsage=keyCertSign"] + [
         f"{new} -subj /CN={name} -keyout {name}.key -out {name}.crt -CA ca.crt -CAkey ca.key"
         f" -addext basicConstraints=CA:FALSE -addext subjectAltName=DNS:{name},IP:127.0.0.1"
         for name in names
