@@ -52,6 +52,10 @@
         print_problems: true
       run_once: true
 
+- name: Check the network between the hosts
+  ansible.builtin.import_playbook: parts/check_network.yml
+  tags: [preflight, hosts]
+
 - name: Check the hosts' Debian releases
   ansible.builtin.import_playbook: parts/check_releases.yml
   tags: [preflight, hosts]

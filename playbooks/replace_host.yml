@@ -65,6 +65,7 @@
 
 - name: Check the inventory and the hosts before the replacement
   ansible.builtin.import_playbook: preflight.yml
+  vars: {__preflight_hosts: all}
 
 - name: Verify that the clusters are healthy without the host
   ansible.builtin.import_playbook: parts/drain/others.yml

@@ -7,6 +7,7 @@
   vars: &connection
     ansible_pipelining: true # needed to become postgres when the login user is not root
     __skip_down_hosts: true
+    __preflight_hosts: all
     # A cluster's new settings can need a restart, which must not happen while the cluster lacks a member.
     __down_groups: "{{ groups['platform_down'] | default([]) | map('extract', hostvars, 'group_names') | flatten }}"
     # base.yml gathers the facts under every tag. Later plays gather them only if some are missing, as with --start-at-task.

@@ -8,6 +8,7 @@ from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible_collections.sutazai.platform.plugins.module_utils.common.problems import message
+from ansible_collections.sutazai.platform.plugins.module_utils.preflight import network
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight.hosts import check
 from ansible_collections.sutazai.platform.plugins.plugin_utils.problem_output import printed_once
 
@@ -16,7 +17,7 @@ display = Display()
 
 class ActionModule(ActionBase):
     _requires_connection = False
-    _VALID_ARGS = frozenset({"inventory", "results", "print_problems"})
+    _VALID_ARGS = frozenset({"inventory", "results", "network", "print_problems"})
     _supports_check_mode = True
 
     def run(self, tmp: Any = None, task_vars: dict | None = None) -> dict:
@@ -32,9 +33,12 @@ class ActionModule(ActionBase):
         results = {}
         for name in task_vars["ansible_play_hosts_all"]:
             results[str(name)] = hostvars.raw_get(name).get(variable) or {"msg": "the host returned no result"}
-        problems, warnings = check(
-            inventory["plan"], results, inventory["members"], float(inventory["clock_skew_limit_seconds"])
-        )
+        if self._task.args.get("network"):
+            problems, warnings = network.check(results, inventory["members"], task_vars["ansible_play_hosts"]), []
+        else:
+            problems, warnings = check(
+                inventory["plan"], results, inventory["members"], float(inventory["clock_skew_limit_seconds"])
+            )
         for warning in warnings:
             display.warning(f"{warning.what} {warning.remedy}")
         result.update(changed=False, problem_count=len(problems), warning_count=len(warnings))

@@ -15,6 +15,7 @@ options:
   _terms:
     description:
       - V(members) returns the addresses of the play's hosts by group instead, for M(sutazai.platform.firewall_info).
+      - V(needed), followed by a list of hosts, returns the services of this host that those hosts use, for M(sutazai.platform.preflight_network).
       - V(problem) returns the message about the first invalid setting, or an empty string. Settings that need facts are left to the role.
       - V(applications), followed by the result of P(sutazai.platform.applications#lookup), returns the policy for M(sutazai.platform.application_network).
     type: list
@@ -48,6 +49,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.application_netwo
 from ansible_collections.sutazai.platform.plugins.module_utils.common.components import COLLECTION
 from ansible_collections.sutazai.platform.plugins.module_utils.firewall import policy, ruleset
 from ansible_collections.sutazai.platform.plugins.module_utils.firewall.settings import SettingError
+from ansible_collections.sutazai.platform.plugins.module_utils.preflight import network
 
 
 class LookupModule(LookupBase):
@@ -93,6 +95,8 @@ class LookupModule(LookupBase):
             return [platform.members(own["ansible_play_hosts_all"])]
         if terms and terms[0] == "applications":
             return [application_policy(platform, host, terms[1])]
+        if terms and terms[0] == "needed":
+            return [network.needed(platform, host, terms[1])]
         rules = ruleset.render(policy.policy(platform, host))
         peers = [addresses[0] for name, addresses in platform.addresses.items() if addresses and name != host]
         ssh_ports = [str(port) for port in variable(host, "firewall_ssh_ports", "firewall")]

@@ -24,6 +24,11 @@ options:
     description: Name of the variable that the hosts' results were registered in.
     type: str
     required: true
+  network:
+    description: Whether O(results) names the results of M(sutazai.platform.preflight_network) instead.
+    type: bool
+    default: false
+    version_added: 0.4.0
   print_problems:
     description:
       - Print the problems and return only their summary in C(msg). Otherwise Ansible's default callback shows the whole message twice.

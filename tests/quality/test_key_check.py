@@ -54,7 +54,13 @@ def only_reads(task: dict[str, Any]) -> bool:
 def changes_nothing(path: Path, play: dict[str, Any]) -> bool:
     tasks = [task for key in ("pre_tasks", "tasks", "post_tasks") for task in play.get(key, [])]
     validates = bool(tasks) and "roles" not in play and all(map(only_reads, tasks))
-    return validates or path in (PLAYBOOKS / "preflight.yml", FIND_DOWN_HOSTS, SKIPPED_STORES, WAIT_FOR_APT)
+    return validates or path in (
+        PLAYBOOKS / "preflight.yml",
+        CHECK.with_name("check_network.yml"),
+        FIND_DOWN_HOSTS,
+        SKIPPED_STORES,
+        WAIT_FOR_APT,
+    )
 
 
 def first_change(name: str) -> tuple[Path, dict[str, Any]]:

@@ -62,7 +62,7 @@ TABLE = (
         """
         acme_certificates alert_rules application_builds application_company autoscaler_role bundle_* celery_role drain_host drift_and_export envoy_* fabio_role
         failover_fault failover_platform fresh_clone gateway_envoy haproxy_role host_patterns installed_collection kong_* mesh_outlier monitoring_roles
-        new_inventory_playbook pki_authority preflight_downloads preflight_playbook
+        new_inventory_playbook pki_authority preflight_downloads preflight_network preflight_playbook
         preflight_releases_playbook probe python_environment rebuild_playbook registry resolver_owners retire rolling_*
         rotate_broker_password rotate_secrets rotate_tokens scale_* status status_queries tags upgrade_modules verify_*
         run_guard virtual_address warm_workers wrong_input

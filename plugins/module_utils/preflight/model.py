@@ -36,6 +36,7 @@ PLATFORM_VARIABLES = (
     "platform_high_availability",
     "platform_shared_hosts",
     "platform_smoke_test",
+    "platform_edge_address",
     "platform_edge_url",
     "platform_consul_management_token",
     "platform_failover_tests_allowed",
@@ -82,6 +83,7 @@ SETTINGS: dict[str, Any] = {
     "preflight_accept_mixed_releases": [],
     "preflight_accept_ports": [],
     "preflight_accept_downloads": [],
+    "preflight_network_test": True,
 }
 
 
