@@ -26,6 +26,15 @@ options:
     description: Whether the overlay networks use IPsec.
     type: bool
     default: true
+  mtu:
+    description: The MTU of the network between the hosts, for new networks.
+    type: int
+    default: 1500
+    version_added: 0.4.0
+  address:
+    description: The host's address in the Swarm, for RV(mtu).
+    type: str
+    version_added: 0.4.0
   remove_absent:
     description: Whether to remove the networks of absent applications, and then their rules. Remove their services first.
     type: bool
@@ -56,6 +65,16 @@ differences:
   returned: success
   type: list
   elements: str
+mtu:
+  description: The MTU of the interface with O(address), or 0.
+  returned: success
+  type: int
+  version_added: 0.4.0
+first_application:
+  description: Whether O(manager) is set, and the Swarm is about to get its first application's networks.
+  returned: success
+  type: bool
+  version_added: 0.4.0
 """
 
 import time
@@ -108,19 +127,21 @@ def validate(module: AnsibleModule, machine: host.Host, existing: Sequence[netwo
         module.fail_json(msg=" ".join(problems))
 
 
-def converge(module: AnsibleModule) -> tuple[list[str], dict[str, str]]:
-    policy, manager = module.params["policy"], module.params["manager"]
+def converge(module: AnsibleModule) -> dict[str, Any]:
+    policy, manager, mtu = module.params["policy"], module.params["manager"], module.params["mtu"]
     engine, machine = Engine(module.params["socket"]), host.Host(module)
     listed = [] if module.check_mode and not engine.there() else engine.get("/networks")
     addresses = machine.addresses()
     existing = networks.without_leftovers(listed, addresses)
     validate(module, machine, existing)
+    for warning in networks.oversized(existing, mtu) if manager and module.params["verify"] else ():
+        module.warn(warning)
 
     wanted: list[dict[str, Any]] = []
     for one in policy["applications"]:
         if one["state"] == "present":
-            wanted.append(networks.node_network(one))
-            wanted += networks.swarm_networks(one, module.params["encrypted"]) if manager else []
+            wanted.append(networks.node_network(one, mtu))
+            wanted += networks.swarm_networks(one, module.params["encrypted"], mtu) if manager else []
     missing = [one for one in wanted if one["Name"] not in {network["Name"] for network in listed}]
     absent = {one["name"] for one in policy["applications"] if one["state"] == "absent"}
     unwanted = [
@@ -149,7 +170,13 @@ def converge(module: AnsibleModule) -> tuple[list[str], dict[str, str]]:
             engine.request("POST", "/networks/create", {**one, "CheckDuplicate": True})
     differences += [f"the network {one['Name']} is missing" for one in missing]
     differences += [f"the network {one['Name']} still exists" for one in unwanted]
-    return differences, {"before": before, "after": after}
+    return {
+        "changed": bool(differences),
+        "differences": differences,
+        "mtu": machine.mtu(module.params["address"]),
+        "first_application": bool(manager and wanted) and not any(map(networks.is_overlay, existing)),
+        **({"diff": {"before": before, "after": after}} if module._diff else {}),
+    }
 
 
 def main() -> None:
@@ -158,6 +185,8 @@ def main() -> None:
             "policy": {"type": "dict", "required": True},
             "manager": {"type": "bool", "default": False},
             "encrypted": {"type": "bool", "default": True},
+            "mtu": {"type": "int", "default": 1500},
+            "address": {"type": "str"},
             "remove_absent": {"type": "bool", "default": False},
             "verify": {"type": "bool", "default": False},
             "wait_seconds": {"type": "int", "default": 120},
@@ -166,15 +195,15 @@ def main() -> None:
         supports_check_mode=True,
     )
     try:
-        differences, diff = converge(module)
+        result = converge(module)
     except (EngineRefused, EngineUnreachable) as error:
         module.fail_json(msg=f"Cannot manage the applications' networks: {error}")
-    if differences and module.params["verify"]:
+    if (differences := result["differences"]) and module.params["verify"]:
         module.fail_json(
             msg=f"The applications' networks are out of date: {'; '.join(differences)}. "
             "Run the playbook sutazai.platform.applications."
         )
-    module.exit_json(changed=bool(differences), differences=differences, **({"diff": diff} if module._diff else {}))
+    module.exit_json(**result)
 
 
 if __name__ == "__main__":

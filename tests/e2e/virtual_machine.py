@@ -54,8 +54,10 @@ PROFILE = "docker run --rm busybox /busybox cat /proc/self/attr/current"
 
 
 class Guest(vm.Machine):
-    def play(self, *tasks: dict[str, Any], check: bool = False, fails: bool = False, **variables: object) -> str:
-        """Run the tasks through sudo, and return Ansible's output."""
+    def play(
+        self, *tasks: dict[str, Any], check: bool = False, fails: bool = False, groups=None, **variables: object
+    ) -> str:
+        """Run the tasks through sudo, and return Ansible's output. `groups` has other hosts on this machine."""
         host = {
             "ansible_host": "127.0.0.1",
             "ansible_port": self.port,
@@ -71,9 +73,10 @@ class Guest(vm.Machine):
             **variables,
         }
         inventory, playbook, log = (self.directory / name for name in ("hosts.json", "play.yml", "play.log"))
-        inventory.write_text(json.dumps({"application_redis": {"hosts": {"vm": host}}}))
+        children = {name: {"hosts": hosts} for name, hosts in (groups or {"application_redis": {"vm": {}}}).items()}
+        inventory.write_text(json.dumps({"all": {"vars": host, "children": children}}))
         playbook.write_text(
-            json.dumps([{"hosts": "vm", "become": True, "gather_subset": ["!all", "virtual"], "tasks": tasks}])
+            json.dumps([{"hosts": "all", "become": True, "gather_subset": ["!all", "virtual"], "tasks": tasks}])
         )
         environment = {
             **os.environ,

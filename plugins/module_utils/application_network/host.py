@@ -85,6 +85,11 @@ class Host(Table):
         found = (one for link in self.query("address", "show", "dev", "lo") for one in link["addr_info"])
         return {one["local"] for one in found if one.get("label") == ADDRESS_LABEL}
 
+    def mtu(self, address: str) -> int:
+        """Returns the MTU of the interface with this address, or 0."""
+        links = self.query("address", "show")
+        return next((one["mtu"] for one in links if address in (each["local"] for each in one["addr_info"])), 0)
+
     def is_saved(self, ruleset: str, gateways: Sequence[str]) -> bool:
         if not ruleset:
             return not any(map(Path.exists, (SAVED, UNIT, DROP_IN)))

@@ -12,31 +12,42 @@ from ..swarm.service import APPLICATION
 from .rules import Application
 
 INTERFACE = "com.docker.network.bridge.name"
+MTU = "com.docker.network.driver.mtu"
+DOCKER_MTU = 1500
 REDEPLOY = "Restore the setting, or deploy the application with `state: absent` first, which keeps its data."
 
 Network = Mapping[str, Any]
 
 
-def node_network(application: Application) -> dict[str, Any]:
-    """The config-only network from which Docker creates the bridge on a node. Its name covers all its settings."""
+def _sized(mtu: int) -> dict[str, str]:
+    return {} if mtu == DOCKER_MTU else {MTU: str(mtu)}
+
+
+def overlay_options(encrypted: bool, mtu: int) -> dict[str, str]:
+    """`mtu` is that of the hosts' network. Docker subtracts the headers of VXLAN and ESP."""
+    return _sized(mtu) | ({"encrypted": ""} if encrypted else {})
+
+
+def node_network(application: Application, mtu: int = DOCKER_MTU) -> dict[str, Any]:
+    """Returns the config-only network from which Docker creates the bridge on a node. Its name covers its addresses."""
     network = application["network"]
     return {
         "Name": "{bridge}_{interface}_{gateway}".format(**network),
         "ConfigOnly": True,
         "IPAM": {"Driver": "default", "Config": [{"Subnet": network["bridge_subnet"], "Gateway": network["gateway"]}]},
-        "Options": {INTERFACE: network["interface"]},
+        "Options": {INTERFACE: network["interface"], **_sized(mtu)},
         "Labels": {APPLICATION: application["name"]},
     }
 
 
-def swarm_networks(application: Application, encrypted: bool) -> list[dict[str, Any]]:
+def swarm_networks(application: Application, encrypted: bool, mtu: int = DOCKER_MTU) -> list[dict[str, Any]]:
     network = application["network"]
     overlay = {
         "Name": network["overlay"],
         "Driver": "overlay",
         "Internal": True,
         "IPAM": {"Driver": "default", "Config": [{"Subnet": network["overlay_subnet"]}]},
-        "Options": {"encrypted": ""} if encrypted else {},
+        "Options": overlay_options(encrypted, mtu),
         "Labels": {APPLICATION: application["name"]},
     }
     # Docker rejects labels on a network that takes its settings from another network.
@@ -57,6 +68,20 @@ def _source(network: Network) -> str:
 
 def _subnets(network: Network) -> list[str]:
     return [one["Subnet"] for one in (network.get("IPAM") or {}).get("Config") or [] if one.get("Subnet")]
+
+
+def is_overlay(network: Network) -> bool:
+    return network.get("Driver") == "overlay" and bool(owner(network))
+
+
+def oversized(existing: Sequence[Network], mtu: int) -> list[str]:
+    """Returns a warning for each application whose overlay sends larger packets than the hosts' network passes."""
+    return [
+        f"The network of the application {owner(one)} has an MTU above {mtu}, so large responses may hang. "
+        "Deploy the application with `state: absent`, which keeps its data, and then deploy it again."
+        for one in existing
+        if is_overlay(one) and int((one.get("Options") or {}).get(MTU, DOCKER_MTU)) > mtu
+    ]
 
 
 def is_used(network: Network, existing: Sequence[Network]) -> bool:

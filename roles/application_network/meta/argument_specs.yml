@@ -20,6 +20,15 @@ argument_specs:
         type: list
         elements: str
         default: "{{ groups['swarm_managers'] }}"
+      application_network_mtu:
+        description: >-
+          The MTU of the network between the hosts, for new applications. 0 selects the smallest MTU of the nodes' interfaces, but at most 1500.
+        type: int
+        default: 0
+      application_network_test_seconds:
+        description: Timeout of each step of the overlay test, which runs before the first application. 0 skips the test.
+        type: int
+        default: 60
   preflight:
     short_description: Verify that the inventory fits the deployed applications, without changing anything
     options: *options

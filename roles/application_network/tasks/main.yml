@@ -1,5 +1,4 @@
 ---
-# The module validates the settings before its first change, so preflight.yml is optional.
 - name: Install nftables
   ansible.builtin.import_tasks: install.yml
   tags: [application_network, application_network_install]

@@ -135,7 +135,7 @@ def simulated_host(tmp_path, monkeypatch):
         commands.append(command)
         return 0, "[]" if "-json" in command else "", ""
 
-    return SimpleNamespace(run_command=run_command, commands=commands, check_mode=False)
+    return SimpleNamespace(run_command=run_command, commands=commands, check_mode=False, _diff=False)
 
 
 def test_the_rules_return_after_nftables_service_deletes_them(simulated_host):
@@ -151,7 +151,15 @@ def test_the_rules_return_after_nftables_service_deletes_them(simulated_host):
 def test_verifying_reports_the_differences_and_changes_nothing(simulated_host, monkeypatch):
     monkeypatch.setattr(application_network, "Engine", lambda socket: SimpleNamespace(get=lambda path: []))
     options = {"manager": True, "encrypted": False, "remove_absent": False, "verify": True, "socket": ""}
+    options |= {"mtu": 1500, "address": None}
     simulated_host.params = {"policy": lookup("agents", "applications", [application()]), **options}
-    assert "the network shop_default is missing" in application_network.converge(simulated_host)[0]
+    assert "the network shop_default is missing" in application_network.converge(simulated_host)["differences"]
     assert not host.SAVED.exists()
     assert not [command for command in simulated_host.commands if "replace" in command or "systemctl" in command]
+
+
+def test_an_overlay_that_is_too_large_for_the_hosts_network_gets_a_warning():
+    small = networks.swarm_networks(application(), True, 1450)
+    assert networks.oversized(small, 1450) == networks.oversized(deployed(application()), 1500) == []
+    (warning,) = networks.oversized(deployed(application()), 1450)
+    assert "application shop has an MTU above 1450" in warning
