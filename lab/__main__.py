@@ -224,13 +224,15 @@ def write_variables(
         **builds.variables(ready),
         **more,
     }
+    if settings.kong_package:
+        values |= {"kong_package_url": settings.kong_package, "kong_package_sha256": settings.kong_sha256}
     if not settings.state_in_inventory:
         values["platform_state_directory"] = str(settings.state)
         values["platform_api_key_file"] = str(settings.api_key_file)
     if settings.installed:
         installed.write_variables(settings, values)
     else:
-        variables.write_example(settings.group_vars.parent)
+        variables.write_example(settings.group_vars.parent, bool(settings.kong_package))
         variables.write_generated(settings.generated_file, values)
 
 

@@ -6,6 +6,7 @@ import hashlib
 import json
 import socket
 import time
+from urllib.request import urlretrieve
 
 from lab import aptsources, layers, nodes
 from lab.command import output, run
@@ -73,6 +74,7 @@ def ensure(console: Console, settings: Settings, node_image: str) -> None:
         _build(console, settings, node_image, image, text)
     (settings.cache / "artifacts").mkdir(parents=True, exist_ok=True)
     settings.package_cache.mkdir(parents=True, exist_ok=True)
+    add_kong(settings)
     container = next((c for c in nodes.containers(settings) if c.role == "mirror"), None)
     if container and (container.image != image or container.state != "running"):
         nodes.discard(console, container.name)
@@ -86,6 +88,12 @@ def ensure(console: Console, settings: Settings, node_image: str) -> None:
         run(console, [*arguments, image], failure="Docker could not start the package mirror.")
     _wait(console, settings)
     console.note(f"package proxy: {package_proxy(settings)}, artifact mirror: {artifact_url(settings)}")
+
+
+def add_kong(settings: Settings) -> None:
+    """Puts the operator's Kong package on the mirror. The role verifies its checksum."""
+    if url := settings.kong_package:
+        urlretrieve(url, settings.cache / "artifacts" / url.rpartition("/")[2])  # noqa: S310 a file: URL is allowed
 
 
 def _build(console: Console, settings: Settings, node_image: str, image: str, text: str) -> None:

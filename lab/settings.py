@@ -43,8 +43,11 @@ class Settings:
     wait: bool = False
     applications: bool = False
     bucket: bool = False
+    load_balancer: bool = False  # an external one replaces the virtual IP address
     compose_platform: str = "0"
     secrets: str = ""
+    kong_package: str = ""  # a URL; the gateways then run Kong
+    kong_sha256: str = ""
     commit: str = ""  # of the collection to install, in place of the checkout
     size: str = ""  # empty until lab.combined.sized has chosen one
 
@@ -192,10 +195,13 @@ def load(checkout: Path, environment: Mapping[str, str] = os.environ) -> Setting
         debian_mirror=environment.get("LAB_DEBIAN_MIRROR", ""),
         security_mirror=environment.get("LAB_DEBIAN_SECURITY_MIRROR", ""),
         secrets=environment.get("SECRETS", ""),
+        kong_package=environment.get("KONG_PACKAGE_URL", ""),
+        kong_sha256=environment.get("KONG_PACKAGE_SHA256", ""),
         commit=environment.get("LAB_COMMIT", ""),
         purge=environment.get("PURGE", "") not in ("", "0"),
         applications=environment.get("LAB_APPLICATIONS", "") not in ("", "0"),
         bucket=environment.get("LAB_BUCKET", "") not in ("", "0"),
+        load_balancer=environment.get("LAB_LOAD_BALANCER", "") not in ("", "0"),
         compose_platform=_choice(environment, "LAB_COMPOSE_PLATFORM", "0", ("0", "1", "redis-cluster")),
         wait=environment.get("LAB_WAIT", "") not in ("", "0"),
     )

@@ -60,7 +60,7 @@ def add_consumers(path: Path) -> None:
     path.write_text(before + added + upstreams + after, encoding="utf-8")
 
 
-def write_example(group_vars: Path) -> None:
+def write_example(group_vars: Path, kong: bool = False) -> None:
     """Writes new_inventory's settings for separate hosts. Their file names sort before those of the lab's own files."""
     for outdated in group_vars.glob("*/example_*.yml"):
         outdated.unlink()
@@ -68,6 +68,8 @@ def write_example(group_vars: Path) -> None:
         group = group_vars / (source.stem if source.parent == EXAMPLE else source.parent.name)
         group.mkdir(parents=True, exist_ok=True)
         text = new_inventory.named(source.read_text(encoding="utf-8"), "lab")
+        if kong and group.name == "gateways":
+            text = new_inventory.with_values(text, {"gateway_engine": "kong"})
         _write(group / f"example_{source.name}", OVERWRITTEN + text, 0o644)
     add_consumers(group_vars / "gateways/example_gateways.yml")
 

@@ -2,7 +2,7 @@
 # The tests that CI may skip. Each value is a regular expression: `step` for "stage: step" (optional), `tests` for the test's id, `reason` for its message.
 
 # Servers that CI doesn't have.
-- {tests: test_kong_server|test_access_matrix, reason: there is no kong}
+- {tests: test_kong_server|test_access_matrix|test_application_requests, reason: there is no kong}
 - {tests: test_migration_neo4j, reason: there is no Neo4j}
 - {tests: test_redis_copier, reason: REDIS_SERVER_NEWER names no Redis}
 - {tests: test_consul_versions, reason: the lab hasn't got Consul}

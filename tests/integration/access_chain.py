@@ -169,7 +169,7 @@ class Backends:
 
 
 class Edge:
-    """HAProxy and one gateway. `table` is the variable gateway_routes. With Envoy, `applications` are routed to the `fabio` hosts."""
+    """HAProxy and one gateway. `table` is the variable gateway_routes. `applications` are routed to the `fabio` hosts."""
 
     def __init__(
         self,
@@ -201,7 +201,7 @@ class Edge:
         return envoy.settings.port, envoy.settings.status_port
 
     def _kong(self, table: dict) -> tuple[int, int]:
-        kong = Kong(self.directory, table, tls=True)
+        kong = Kong(self.directory, table, True, self._applications, self._fabio)
         self._stack.callback(kong.stop)
         kong.start()
         return kong.port, kong.status_port

@@ -11,12 +11,19 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
+import pytest
+
+from tests.integration.envoy_gateway import BINARY as ENVOY
 from tests.integration.ports import free_ports
 from tests.unit.roles.test_gateway_roles import Role, settings_of
 
 BINARY = os.environ.get("KONG_BIN") or shutil.which("kong")
 MISSING = "there is no kong: KONG_BIN doesn't name one and none is on the PATH (no package registry has it)"
 START_SECONDS = 300
+ENGINES = [
+    pytest.param("envoy", marks=pytest.mark.skipif(not ENVOY, reason="there is no Envoy: set ENVOY_BIN")),
+    pytest.param("kong", marks=pytest.mark.skipif(not BINARY, reason=MISSING)),
+]
 
 
 def until(holds: Callable[[], object], why: Callable[[], str]) -> None:
@@ -27,14 +34,18 @@ def until(holds: Callable[[], object], why: Callable[[], str]) -> None:
 
 
 class Kong:
-    def __init__(self, directory: Path, table: dict, tls: bool = False) -> None:
+    def __init__(self, directory: Path, table: dict, tls: bool = False, applications=(), fabio=()) -> None:
         self.directory, self.prefix = directory, directory / "prefix"
         self.port, self.status_port, self.admin_port = free_ports(3)
+        hosts = {f"fabio-{number}": host for number, host in enumerate(fabio)}
         role = Role(
             "kong",
             gateway_routes=table,
             platform_address="127.0.0.1",
-            groups={"gateways": ["gateway-1"]},
+            groups={"gateways": ["gateway-1"], "fabio": list(hosts)},
+            hostvars=hosts,
+            applications=list(applications),
+            kong_trusted_addresses=["127.0.0.1"],
             kong_port=self.port,
             kong_status_port=self.status_port,
             kong_admin_port=self.admin_port,

@@ -20,20 +20,15 @@ from pathlib import Path
 import pytest
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from tests.integration import envoy_gateway, kong_gateway, postgresql_server
+from tests.integration import postgresql_server
 from tests.integration.access_chain import FABIO, HAPROXY, HOST, SIGNING_KEY, Backends, Edge, Headers, Listener
+from tests.integration.kong_gateway import ENGINES
 from tests.integration.test_haproxy_role import public, token
 
 pytestmark = [
     pytest.mark.skipif(not (HAPROXY and FABIO), reason="there is no haproxy, or FABIO_BIN doesn't name a Fabio"),
     pytest.mark.skipif(not postgresql_server.installed(), reason="there is no PostgreSQL to start"),
     pytest.mark.skipif(os.getuid() != 0, reason="HAProxy needs root to change to its own user"),
-]
-ENGINES = [
-    pytest.param(
-        "envoy", marks=pytest.mark.skipif(not envoy_gateway.BINARY, reason="there is no Envoy: set ENVOY_BIN")
-    ),
-    pytest.param("kong", marks=pytest.mark.skipif(not kong_gateway.BINARY, reason=kong_gateway.MISSING)),
 ]
 
 SECRET = "the secret of tenant 42"

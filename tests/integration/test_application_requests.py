@@ -1,4 +1,4 @@
-"""Requests to an application through the real HAProxy, Envoy, Fabio and relay, on loopback. Static routes replace Consul."""
+"""Requests to an application through the real HAProxy, each gateway, Fabio and relay, on loopback. Static routes replace Consul."""
 
 from __future__ import annotations
 
@@ -22,6 +22,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.applications.rout
 
 from tests.integration.access_chain import HOST, Edge, Listener, running, wait_until_healthy
 from tests.integration.envoy_gateway import BINARY as ENVOY
+from tests.integration.kong_gateway import ENGINES
 from tests.integration.ports import free_ports
 from tests.integration.test_fabio_role import FABIO, HAPROXY
 from tests.integration.waiting import eventually
@@ -67,6 +68,8 @@ class Instance(BaseHTTPRequestHandler):
         self.send_header("Content-Length", str(len(content)))
         self.end_headers()
         self.wfile.write(content)
+
+    do_PUT = do_PATCH = do_DELETE = do_OPTIONS = do_PROPFIND = do_REPORT = do_MKCOL = do_POST
 
     def do_GET(self) -> None:
         self.close_connection = True
@@ -150,7 +153,12 @@ def start_fabio(directory: Path, stack: contextlib.ExitStack, applications: list
 
 
 def start_chain(
-    directory: Path, stack: contextlib.ExitStack, applications: list[Any], instances: list[str], **haproxy: object
+    directory: Path,
+    stack: contextlib.ExitStack,
+    applications: list[Any],
+    instances: list[str],
+    engine="envoy",
+    **haproxy: object,
 ) -> Client:
     """With two Fabio hosts, so that consecutive requests pass different relays."""
     ports = [start_fabio(directory / name, stack, applications, instances) for name in ("fabio-1", "fabio-2")]
@@ -161,13 +169,14 @@ def start_chain(
         "routes": [{"name": "agents", "service": "agents", "path": "/api", "strip_path": True}],
     }
     fabio = [{"platform_address": HOST, "fabio_port": port, "fabio_tls_enabled": False} for port in ports]
-    edge = Edge(directory, stack, "envoy", table, applications, fabio, **haproxy)
+    edge = Edge(directory, stack, engine, table, applications, fabio, **haproxy)
     return Client(edge.balancer.port, ssl.create_default_context(cafile=directory / "ca.crt"))
 
 
-@pytest.fixture(scope="module")
-def client(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Client]:
+@pytest.fixture(scope="module", params=ENGINES)
+def client(tmp_path_factory: pytest.TempPathFactory, request) -> Iterator[Client]:
     with contextlib.ExitStack() as stack:
+        RECEIVED.clear()
         first, second, closed = instance(stack), instance(stack), free_ports(8)
         services = {
             "api": [first, second],
@@ -180,7 +189,9 @@ def client(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Client]:
         }
         instances = [route(service, each) for service, ports in services.items() for each in ports]
         instances.append(route("taken", first, registered_as="app-blog-api"))
-        made = start_chain(tmp_path_factory.mktemp("requests"), stack, APPLICATIONS, instances, haproxy_proxies=[HOST])
+        made = start_chain(
+            tmp_path_factory.mktemp("requests"), stack, APPLICATIONS, instances, request.param, haproxy_proxies=[HOST]
+        )
         eventually(lambda: made.post("/apps/shop/api/")[0] == 200)
         yield made
 
@@ -212,10 +223,12 @@ def test_a_service_without_a_reachable_instance_of_its_own_gets_503(client: Clie
 
 def test_the_service_sees_the_public_address_and_the_real_client(client: Client) -> None:
     forged = {"X_Real_IP": "192.0.2.1", "X_Forwarded_Prefix": "/x", "X_Forwarded_Port": "1", "X_Sutazai_Tried": "x"}
+    forged |= {"X_Forwarded_Host": "forged.example", "X_Forwarded_Path": "/forged"}
     seen = client.post("/apps/shop/api", b"", **forged)[1]
     assert (seen["path"], seen["host"], seen["x-forwarded-prefix"]) == ("/", "edge.example", "/apps/shop/api")
     assert (seen["x-real-ip"], seen["x-forwarded-proto"]) == (HOST, "https")
-    assert not {"forwarded", "x-forwarded-port", "x-api-key", "x-sutazai-identity"} & set(seen)
+    assert "forged" not in str(seen)
+    assert not {"forwarded", "x-forwarded-port", "x-api-key", "x-key-digest", "x-sutazai-identity"} & set(seen)
     assert not {"x-sutazai-route", "x-sutazai-path"} & set(seen)
 
 
@@ -237,6 +250,18 @@ def test_the_service_sees_the_public_address_and_the_real_client(client: Client)
 def test_redirects_and_cookies_get_the_prefix(client: Client, name: str, sent: str, public: str) -> None:
     with client.open("POST", "/apps/shop/api/", b"", **{f"Respond-{name}": sent}) as response:
         assert response.headers.get_all(name) == [public]
+
+
+def test_large_headers_pass_in_both_directions(client: Client) -> None:
+    cookie = f"id={'x' * 14_000}"
+    with client.open("POST", "/", b"", Host="open.example", Respond_Set_Cookie=cookie) as response:
+        assert (response.status, response.headers["Set-Cookie"]) == (200, cookie)
+
+
+@pytest.mark.parametrize("method", ["PUT", "PATCH", "DELETE", "OPTIONS", "PROPFIND", "REPORT", "MKCOL"])
+def test_every_method_reaches_the_service(client: Client, method: str) -> None:
+    with client.open(method, "/apps/shop/api/", b"body") as response:
+        assert (response.status, json.load(response).get("bytes")) == (200, 4)
 
 
 @pytest.mark.parametrize("kind", ["text/event-stream", "application/x-ndjson"])

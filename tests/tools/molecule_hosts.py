@@ -66,6 +66,7 @@ def start_mirror(console: Console, settings: Settings, _hosts: list[Host]) -> No
     # mirror.ensure would replace a lab's mirror that has another image.
     if not any(each.role == "mirror" and each.state == "running" for each in nodes.containers(settings)):
         mirror.ensure(console, settings, image.ensure(console, settings, settings.release))
+    mirror.add_kong(settings)
 
 
 def provide_artifacts(console: Console, settings: Settings, hosts: list[Host]) -> None:

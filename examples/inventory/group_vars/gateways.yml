@@ -1,7 +1,7 @@
 ---
 # The API gateway's consumers, backends and routes (docs/lookup/gateway.md).
 
-gateway_engine: envoy_gateway # envoy_gateway or kong; the default Kong package needs Debian 12 on x86_64
+gateway_engine: envoy_gateway # envoy_gateway or kong
 gateway_routes:
   consumers: # API clients and their tenants; without consumers, authentication is off
     - {name: first, keys: ["{{ gateway_api_key }}"]}

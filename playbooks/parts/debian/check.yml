@@ -46,6 +46,7 @@
 
 - name: Check the inventory and the hosts
   ansible.builtin.import_playbook: ../../preflight.yml
+  vars: {__preflight_hosts: all}
   when: "'debian_to_stop' in groups"
 
 - name: Check that the settings and the stores can move to Debian 13
@@ -56,9 +57,7 @@
   vars:
     __roles: "{{ groups | sutazai.platform.roles_with('main', inventory_hostname, gateway_engine | default('')) | map(attribute='role') }}"
     __settings: >-
-      {{ ['Kong has no package for Debian 13. Run `systemctl disable --now kong; apt-get purge kong`, and set gateway_engine: envoy_gateway.']
-           * ('kong' in __roles) | int
-         + ['Remove rabbitmq_version, which would configure RabbitMQ 4.0 for 3.10.'] * (rabbitmq_version | default('') != '') | int
+      {{ ['Remove rabbitmq_version, which would configure RabbitMQ 4.0 for 3.10.'] * (rabbitmq_version | default('') != '') | int
          + ['RabbitMQ 4.0 has no mirrored queues. Drain and delete them, and set rabbitmq_mirrored_queues: false.']
            * (rabbitmq_mirrored_queues | default(false) | bool) | int
          + ['The pinned runtime is for Debian 12. Remove runtime_artifact_sha256.'] * (runtime_artifact_sha256 | default('') != '') | int }}

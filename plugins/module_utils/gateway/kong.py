@@ -32,6 +32,11 @@ FAILURES = [502, 503, 504]
 MOST_FAILURES = 254
 #: Good answers in a row with which requests bring a host back. With few of them, those that were under way when it was taken out would.
 SUCCESSES = 10
+#: Removes the key's digest, and keeps the load balancers' spelling of Upgrade, which selects Fabio's general proxy.
+LAST_STEP = (
+    f"kong.service.request.clear_header('{KEY_HEADER}') "
+    "if ngx.var.upstream_upgrade == 'websocket' then ngx.var.upstream_upgrade = ngx.var.http_upgrade end"
+)
 
 
 def render(
@@ -50,9 +55,12 @@ def render(
             {
                 **service_of(service),
                 "routes": [
-                    route_of(route, service, ranks[route.name], gateways, table.consumers, global_keys)
+                    entry
                     for route in ordered
                     if route.service == service.name
+                    for entry in with_other_methods(
+                        route, route_of(route, service, ranks[route.name], gateways, table.consumers, global_keys)
+                    )
                 ],
             }
             for service in services
@@ -64,8 +72,8 @@ def render(
 
 
 def key_auth() -> dict[str, Any]:
-    """Kong would also take keys from the address, which gets into logs."""
-    config = {"key_names": [KEY_HEADER], "key_in_query": False, "key_in_body": False, "hide_credentials": True}
+    """Returns the plugin that checks keys, but not in URLs, which are logged. hide_credentials would re-encode the query."""
+    config = {"key_names": [KEY_HEADER], "key_in_query": False, "key_in_body": False, "hide_credentials": False}
     return {"name": "key-auth", "config": config}
 
 
@@ -132,6 +140,12 @@ def route_of(
     if plugins_of_route:
         entry["plugins"] = plugins_of_route
     return entry
+
+
+def with_other_methods(route: Route, entry: dict[str, Any]) -> list[dict[str, Any]]:
+    """Adds a copy without methods to a route for all methods. Kong prefers the original, so the copy gets only others, such as WebDAV's."""
+    copy = {key: value for key, value in entry.items() if key != "methods"} | {"name": f"{route.name}.other-methods"}
+    return [entry] if route.methods else [entry, copy]
 
 
 def path_of(route: Route) -> str:
@@ -254,7 +268,7 @@ def health_checks(service: Service) -> dict[str, Any]:
 
 
 def plugins(traces_url: str, service_name: str, traces_login: str) -> list[dict[str, Any]]:
-    """Of every request."""
+    """Returns the plugins of every request."""
     made: list[dict[str, Any]] = [
         {
             "name": "correlation-id",
@@ -270,6 +284,7 @@ def plugins(traces_url: str, service_name: str, traces_login: str) -> list[dict[
                 "upstream_health_metrics": True,
             },
         },
+        {"name": "post-function", "config": {"access": [LAST_STEP]}},
     ]
     if traces_url:
         made.append(

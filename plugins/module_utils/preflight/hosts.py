@@ -6,7 +6,7 @@ from typing import Any
 
 from ..common.problems import Problem, grouped, merged, name_list, version_tuple
 from ..packages.upgrade_paths import consul_step, rabbitmq_step
-from . import application_demand, kong, workload
+from . import application_demand, workload
 from .capacity import agents, cpus, memory
 from .clock import certain_difference, reference
 from .disk import disk, shared_disks
@@ -48,9 +48,10 @@ def architecture(name: str, plan: Plan, state: State) -> list[Problem]:
     return [
         Problem(
             f"{name} has the architecture aarch64, but needs {' and '.join(plan['amd64_only'])}, which the "
-            "collection builds only for x86_64.",
+            "collection has only for x86_64.",
             f"host {name}, groups {name_list(plan['groups'])}",
-            "Use an x86_64 host, or supply your own builds (runtime_artifact_file with runtime_artifact_sha256, and agent_image).",
+            "Use an x86_64 host, or supply your own builds (runtime_artifact_file with runtime_artifact_sha256, agent_image, "
+            "and kong_package_url).",
         )
     ]
 
@@ -322,7 +323,6 @@ HOST_RULES = (
     shared_disks,
     ports,
     certificates,
-    kong.package,
     downloads,
     consul,
     rabbitmq,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..common import components
-from . import application_demand, capacity, disk, kong
+from . import application_demand, capacity, disk
 from .model import Host, Inventory, as_boolean
 from .variables import mirroring_asked_by
 
@@ -80,8 +80,9 @@ def given_certificates(host: Host) -> dict[str, dict[str, str]]:
 
 
 def amd64_only(inventory: Inventory, host: Host) -> list[str]:
-    """What the host would get that the collection builds only for x86-64."""
-    found = []
+    """Returns the programs of the host that exist only for x86-64."""
+    own_kong = {"kong_package_url", "kong_package_file"} & {*host.raw, *host.values}
+    found = ["Kong's default package"] if "kong" in host.roles and not own_kong else []
     own_runtime = host.values.get("runtime_artifact_sha256") and "-amd64" not in str(
         host.values.get("runtime_artifact_file", "-amd64")
     )
@@ -154,7 +155,6 @@ def plan(inventory: Inventory, host: Host) -> dict[str, Any]:
         **application_demand.plan(inventory, host),
         "amd64_only": amd64_only(inventory, host),
         "runtime_file": str(host.values.get("runtime_artifact_file") or "") if "runtime" in host.roles else "",
-        "kong_default_package": kong.uses_default_package(host),
         "disk_mb": int(host.get("preflight_disk_required_mb", inventory.setting("preflight_disk_required_mb"))),
         "installation_mb": disk.installation_mb(inventory, host),
         "retention": disk.retention(inventory, host),

@@ -14,8 +14,8 @@ argument_specs:
         default: 3.9.3
       kong_package_url:
         description: >-
-          URL of the Kong C(.deb) package for this Debian release. The default fits only Debian 12 on x86_64; other hosts need your own
-          package. If O(kong_package_file) is on a mirror or in a bundle, you can set any URL that ends with the file name.
+          URL of the Kong C(.deb) package. The default fits Debian 12 and 13 on x86_64; other hosts need your own package.
+          If O(kong_package_file) is on a mirror or in a bundle, you can set any URL that ends with the file name.
         type: str
         default: "{{ __kong_repository }}/kong_{{ kong_version }}/kong_{{ kong_version }}_amd64.deb"
       kong_package_file:

@@ -1,6 +1,6 @@
 ---
 # Apply the roles base and pki first. Set platform_address for each host in the inventory.
-# The default package needs Debian 12 on x86_64. On other hosts, set kong_package_url and kong_package_sha256.
+# The default package needs x86_64. On other hosts, set kong_package_url and kong_package_sha256.
 - name: Run Kong as the gateway to two web servers
   hosts: gateways
   become: true

@@ -6,11 +6,11 @@ rules:
     otherwise: kong_members ({{ kong_members | join(', ') }}) must include {{ inventory_hostname }}. Add the host to the group gateways.
   - holds: "{{ kong_version is match('^3[.]9[.]') }}"
     otherwise: kong_version must be a 3.9 release, but is {{ kong_version }}. The role generates configuration only for Kong 3.9.
-  - holds: "{{ not __kong_uses_default_package or __kong_system == 'Debian 12 on x86_64' }}"
+  - holds: "{{ not __kong_uses_default_package or ansible_facts['architecture'] | default('') == 'x86_64' }}"
     needs: facts
     otherwise: >-
-      The default kong_package_url needs Debian 12 on x86_64, but the host's facts report {{ __kong_system }}. Set kong_package_url and
-      kong_package_sha256 in the inventory to your own package.
+      The default kong_package_url needs x86_64, but the host's facts report {{ ansible_facts['architecture'] | default('nothing') }}. Set
+      kong_package_url and kong_package_sha256 in the inventory to your own package.
   - holds: "{{ kong_package_sha256 is match('^(sha256:)?[0-9a-fA-F]{64}$') }}"
     otherwise: >-
       kong_package_sha256 must be 64 hexadecimal digits, but is {{ kong_package_sha256 or 'empty' }}. Set it to the SHA-256 checksum of {{

@@ -16,7 +16,36 @@
     get_checksum: false
   register: __kong_package_file
 
-# In check mode on a fresh host it isn't.
+# Kong's package depends on libpcre3, but none of its files uses that library.
+- name: Install an empty substitute for libpcre3, which Debian 13 lacks
+  when: ansible_facts['distribution_major_version'] | int > 12 and __kong_package_file.stat.exists
+  block:
+    - name: Describe the substitute for libpcre3
+      sutazai.platform.files:
+        files:
+          - {path: "{{ __kong_substitute }}", state: directory, mode: "0755"}
+          - {path: "{{ __kong_substitute }}/DEBIAN", state: directory, mode: "0755"}
+          - path: "{{ __kong_substitute }}/DEBIAN/control"
+            content: |
+              Package: {{ __kong_substitute | basename }}
+              Version: 1
+              Architecture: all
+              Provides: libpcre3
+              Maintainer: sutazai.platform
+              Description: Satisfies an unused dependency of Kong
+
+    - name: Build the substitute for libpcre3
+      ansible.builtin.command:
+        argv: [dpkg-deb, --build, "{{ __kong_substitute }}"]
+        creates: "{{ __kong_substitute }}.deb"
+      register: __kong_substitute_built
+
+    - name: Install the substitute for libpcre3
+      ansible.builtin.apt:
+        deb: "{{ __kong_substitute }}.deb"
+      when: not (ansible_check_mode and __kong_substitute_built is changed)
+
+# In check mode, a new host has no package.
 - name: Install Kong
   ansible.builtin.apt:
     deb: "{{ __kong_package }}"

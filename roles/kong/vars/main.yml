@@ -6,7 +6,6 @@ __kong_checksums:
 __kong_uses_default_package: >-
   {{ kong_package_url.startswith(__kong_repository) and kong_package_file in __kong_checksums
      and hostvars[inventory_hostname].kong_package_url is not defined and hostvars[inventory_hostname].kong_package_file is not defined }}
-__kong_system: "Debian {{ ansible_facts['distribution_major_version'] | default('unknown') }} on {{ ansible_facts['architecture'] | default('unknown') }}"
 
 __kong_user: kong
 __kong_configuration: /etc/kong
@@ -14,6 +13,7 @@ __kong_prefix: /usr/local/kong
 # Kong's check writes into its prefix, as root: the service couldn't use what it leaves there.
 __kong_check_prefix: /var/cache/kong-check
 __kong_package: /opt/sutazai/kong-package.deb
+__kong_substitute: /opt/sutazai/kong-without-libpcre3
 __kong_admin_url: "http://127.0.0.1:{{ kong_admin_port }}"
 __kong_host: "{{ '[' ~ kong_address ~ ']' if ':' in kong_address else kong_address }}"
 __kong_status_url: "http://{{ __kong_host }}:{{ kong_status_port }}"

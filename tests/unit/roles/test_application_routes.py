@@ -94,7 +94,7 @@ def test_kong_requires_a_key_on_every_route_but_those_with_their_own_authenticat
     for route in (route for service in rendered["services"] for route in service["routes"]):
         plugins = {plugin["name"] for plugin in route.get("plugins", [])}
         assert ("key-auth" in plugins) == ("/apps/shop/open" not in route["paths"][0])
-        assert ("acl" in plugins) == route["name"].endswith("app-shop")
+        assert ("acl" in plugins) == route["name"].partition(".")[0].endswith("app-shop")
 
 
 @pytest.mark.parametrize("listed", [[], [SHOP]])

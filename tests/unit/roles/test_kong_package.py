@@ -13,12 +13,12 @@ from tests.unit.roles.test_gateway_roles import sound
     ("release", "architecture", "settings", "rejected"),
     [
         ("12", "x86_64", {}, False),
-        ("13", "x86_64", {}, True),
+        ("13", "x86_64", {}, False),
         ("12", "aarch64", {}, True),
-        ("13", "x86_64", {"kong_package_file": "kong_3.9.3_amd64.deb"}, False),
+        ("13", "aarch64", {"kong_package_file": "kong_3.9.3_amd64.deb"}, False),
     ],
 )
-def test_the_default_package_needs_debian_12_on_x86_64(release, architecture, settings, rejected):
+def test_the_default_package_needs_x86_64(release, architecture, settings, rejected):
     inventory = {
         "groups": {"gateways": ["a"]},
         "inventory_hostname": "a",
@@ -27,4 +27,4 @@ def test_the_default_package_needs_debian_12_on_x86_64(release, architecture, se
         "ansible_facts": {"distribution_major_version": release, "architecture": architecture},
     }
     found = errors(Role("kong", inventory | settings))
-    assert [f"report Debian {release} on {architecture}" in error for error in found] == [True] * rejected
+    assert [f"report {architecture}" in error for error in found] == [True] * rejected

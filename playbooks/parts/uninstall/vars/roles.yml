@@ -62,7 +62,7 @@ __uninstall_roles:
     units: [pgbackrest, pgbackrest-backup*, pgbackrest-gap]
     packages: [pgbackrest]
     data: [/etc/pgbackrest, /var/log/pgbackrest, "{{ pgbackrest_repository_directory | default('/var/lib/pgbackrest') }}"]
-  kong: {units: [kong], packages: [kong], data: [/etc/kong, /usr/local/kong, /var/cache/kong-check]}
+  kong: {units: [kong], packages: [kong, kong-without-libpcre3], data: [/etc/kong, /usr/local/kong, /var/cache/kong-check]}
   envoy_gateway: {units: [envoy-gateway], programs: [/usr/local/bin/envoy-gateway], data: [/etc/envoy-gateway]}
   fabio: {units: [fabio], packages: [haproxy], programs: [/usr/local/bin/fabio], data: [/etc/fabio]}
   haproxy: {units: [haproxy], packages: [haproxy], data: [/etc/haproxy, /var/lib/haproxy]}

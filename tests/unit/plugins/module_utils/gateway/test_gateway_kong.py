@@ -65,6 +65,7 @@ CONFIGURATIONS = {
         "if": {"properties": {"limit_by": {"const": "header"}}, "required": ["limit_by"]},
         "then": {"required": ["header_name"]},
     },
+    "post-function": record(access=several({"type": "string"})),
     "correlation-id": record(
         header_name=TEXT, generator={"enum": ["uuid", "uuid#counter", "tracker"]}, echo_downstream=YES_OR_NO
     ),
@@ -319,7 +320,7 @@ def test_a_rate_limit_is_divided_and_counted_as_asked():
 
 
 def test_plugins_of_every_request():
-    assert [plugin["name"] for plugin in rendered()["plugins"]] == ["correlation-id", "prometheus"]
+    assert [plugin["name"] for plugin in rendered()["plugins"]] == ["correlation-id", "prometheus", "post-function"]
     made = rendered(traces_url="http://127.0.0.1:4318/v1/traces", service_name="gateway")
     assert named(made["plugins"], "correlation-id")["config"]["header_name"] == "X-Request-ID"
     tracing = named(made["plugins"], "opentelemetry")["config"]
@@ -410,7 +411,7 @@ def kongs_choice(routes, method, host, path):
         expression = route["paths"][0].removeprefix("~")
         hosts = route.get("hosts")
         return (
-            method in route["methods"]
+            method in route.get("methods", [method])
             and re.match(expression, path)
             and (not hosts or any(host == each or (each[0] == "*" and host.endswith(each[1:])) for each in hosts))
         )
@@ -418,7 +419,7 @@ def kongs_choice(routes, method, host, path):
     def weight(route):
         hosts = route.get("hosts") or []
         plain = bool(hosts) and not any("*" in each for each in hosts)
-        return bool(hosts) + bool(route["methods"]) + 1, plain, True, route["regex_priority"]
+        return bool(hosts) + ("methods" in route) + 1, plain, True, route["regex_priority"]
 
     found = sorted(filter(matches, routes), key=weight, reverse=True)
     assert len(found) < 2 or weight(found[0]) != weight(found[1])
@@ -436,9 +437,9 @@ def test_kong_chooses_the_tables_route(routes, request):
     upstream = model.Upstream("web", (model.Host("10.0.0.1", 80),))
     table = model.Table({"web": upstream}, {"web": service}, tuple(allowed))
     made = kong.render(table)["services"][0]["routes"]
-    chosen = table.choose(*request)
-    if request[0] in model.METHODS:
-        assert kongs_choice(made, *request) == (chosen.name if chosen else None)
+    for method, suffix in ((request[0], ""), ("PROPFIND", ".other-methods")):
+        chosen = table.choose(method, *request[1:])
+        assert kongs_choice(made, method, *request[1:]) == (chosen.name + suffix if chosen else None)
 
 
 @pytest.mark.parametrize(
@@ -475,7 +476,7 @@ def test_callers_are_known_by_the_digests_of_their_keys():
     ]
     made = kong.render(reader.read({**sound(), "consumers": consumers}))
     keys = named(made["plugins"], "key-auth")["config"]
-    assert (keys["key_names"], keys["key_in_query"], keys["hide_credentials"]) == (["x-key-digest"], False, True)
+    assert (keys["key_names"], keys["key_in_query"], keys["hide_credentials"]) == (["x-key-digest"], False, False)
     billing, portal = made["consumers"]
     assert (billing["custom_id"], billing["acls"]) == ("billing;42", [{"group": "tasks"}])
     assert len(portal["acls"]) == len(sound()["routes"])
