@@ -2,11 +2,42 @@
 
 from __future__ import annotations
 
+import json
+import re
+
 import pytest
 
+from tests.e2e.conftest import CHECKOUT
 from tests.e2e.test_consul import api
 
 SERVICES = {"rabbitmq": "rabbitmq", "redis": "redis", "postgresql": "postgresql"}
+CHECKS = """
+import glob, json
+services = [json.load(open(path))["service"] for path in glob.glob("/etc/consul.d/service-*.json")]
+print(json.dumps([check for service in services for check in service.get("checks", [])]))
+"""
+# Consul's tcp_use_tls with tls_skip_verify: a handshake with TLS 1.2 or later, and without a client certificate.
+HANDSHAKE = """
+import socket, ssl, sys
+context = ssl._create_unverified_context()
+context.minimum_version = ssl.TLSVersion.TLSv1_2
+for address in sys.argv[1:]:
+    host, _, port = address.rpartition(":")
+    print(address, context.wrap_socket(socket.create_connection((host.strip("[]"), port), 10)).version())
+"""
+
+
+@pytest.mark.unit("consul")
+def test_the_tls_checks_of_newer_consul_versions_pass(node):
+    """The lab's Consul gets these checks without TLS."""
+    tasks = "".join(path.read_text() for path in CHECKOUT.glob("roles/*/tasks/**/register.yml"))
+    names = re.findall(r"- name: (.+)\n +tcp: .+\n(?: +#.+\n)* +tcp_use_tls", tasks)
+    assert len(names) == tasks.count("tcp_use_tls")
+    found = json.loads(node.run("python3 -", stdin=CHECKS))
+    addresses = [check["tcp"] for check in found if check.get("name") in names and "tcp" in check]
+    passed = node.run(f"runuser -u consul -- python3 - {' '.join(addresses)}", stdin=HANDSHAKE)
+    print(node.name, passed)
+    assert passed.count("TLSv1.") == len(addresses)
 
 
 @pytest.mark.unit("consul")
