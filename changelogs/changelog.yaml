@@ -12,6 +12,10 @@ releases:
         - A deployment stops before its first change if an application would leave a store or volume behind. ``abandon_data`` confirms that, and the data's last backup does not expire.
         - Hosts and the bucket record their platform's name. Another platform's run stops, and ``uninstall`` changes only hosts with that record.
       minor_changes:
+        - The setting ``platform_edge_address`` puts the platform behind a provider's load balancer or a DNS name. The edge accepts the PROXY protocol.
+        - Preflight names the ports and protocols that the network blocks between the hosts.
+        - Applications' networks take their MTU from the hosts, and a full-size packet must pass through an overlay before the first application.
+        - Kong installs on Debian 13. It passes large response headers, WebDAV's methods, slow WebSockets and unchanged query strings.
         - The target ``make gate`` follows one platform from the last release to a rebuild. It replaces most suites on hosts, and the benchmarks ``failover`` and ``alerting``.
         - The make targets need Python 3.15 and use ansible-core 2.22. The collection still supports 2.19, which ``make oldest`` tests.
         - The runtime's libraries are updated. The API server now rejects an HTTP/1.1 request without exactly one ``Host`` header.
@@ -23,6 +27,7 @@ releases:
         - Phase 1 of a migration rehearses the rollback of volumes and PostgreSQL. A rollback keeps a volume's old files.
         - The migration report names functions that rely on ``search_path``, and clients that would lose ``BYPASSRLS``.
       security_fixes:
+        - The load balancers replace or remove a client's ``X-Forwarded-Host``, ``-Path``, ``-Port``, ``-Prefix`` and ``X-Real-IP`` on every route.
         - With ansible-core 2.22, an error of ``migration_rabbitmq`` no longer shows the password of the shovels' user, and reports and exports mask the secrets that they quote.
         - The hosts and the bucket remember revoked keys. No checkout, recovery or rebuild restores one without ``platform_restore_keys``.
         - A picked commit no longer stands for the earlier commits, and a run that has lost its lock stops even if the lock is free.

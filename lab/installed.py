@@ -60,7 +60,10 @@ def new_inventory_arguments(settings: Settings) -> list[str]:
     if settings.size == "small":  # the trial keeps the default options
         ssh_hosts = ",".join(f"{name}={settings.address(index)}" for name, (_layout, index) in CLOUD.items())
         values |= {"_user": "deploy", "_ssh_hosts": ssh_hosts}
-        values |= {"_vip": settings.address(VIP_INDEX), "_alert_webhook": ALERT_WEBHOOK}
+        addresses = ("_address", "_proxy_protocol") if settings.load_balancer else ("_vip",)
+        values |= {**dict.fromkeys(addresses, settings.address(VIP_INDEX)), "_alert_webhook": ALERT_WEBHOOK}
+    if settings.kong_package:
+        values["_gateway"] = "kong"
     return [word for suffix, value in values.items() for word in ("-e", f"new_inventory{suffix}={value}")]
 
 

@@ -332,6 +332,7 @@ components:
           - {held_by: [haproxy], ports: [haproxy_port], purpose: the API, sources: [all, edge_clients], tls: true, auth: API key or JWT}
           - {held_by: [haproxy], ports: [haproxy_redirect_port], purpose: redirect to HTTPS, sources: [all, edge_clients]}
           - {held_by: [haproxy], ports: [haproxy_status_port], purpose: statistics and metrics, sources: [load_balancers, monitoring, operators]}
+          - {held_by: [haproxy], ports: [haproxy_health_port], purpose: health check with platform_edge_address, sources: [edge_clients]}
           - {held_by: [haproxy], ports: [haproxy_peers_port], purpose: rate limit counters, sources: [load_balancers], tls: true, auth: host certificate}
           - {ports: ["haproxy_tcp_frontends[].port"], purpose: forwarded TCP connections, sources: [all, edge_clients]}
         units: [haproxy, sutazai-acme]

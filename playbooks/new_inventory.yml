@@ -22,6 +22,8 @@
         user: "{{ new_inventory_user | default('') }}"
         subnet: "{{ new_inventory_subnet | default('') }}"
         vip: "{{ new_inventory_vip | default('') }}"
+        address: "{{ new_inventory_address | default('') }}"
+        proxy_protocol: "{{ new_inventory_proxy_protocol | default('') }}"
         gateway: "{{ new_inventory_gateway | default('') }}"
         alert_webhook: "{{ new_inventory_alert_webhook | default('') }}"
       register: __new_inventory

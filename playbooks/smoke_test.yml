@@ -14,6 +14,9 @@
       {{ [platform_edge_url.rstrip('/')] if platform_edge_url | default('', true)
          else ['https://'] | product(__addresses, [__port]) | map('join') | list }}
     __own_certificate: "{{ haproxy_tls_cert_file is defined or __urls[0] | urlsplit('hostname') in haproxy_acme_names | default([]) }}"
+    # Not the target of the model request: many providers' load balancers cannot serve their own backends.
+    __edge_url: "{{ 'https://' ~ platform_edge_address ~ __port if platform_edge_address | default('') else '' }}"
+    __edge_has_own_certificate: "{{ haproxy_tls_cert_file is defined or platform_edge_address | default('') in haproxy_acme_names | default([]) }}"
     __task: {tenant_id: 1, agent_id: smoke-test, prompt: "What is the capital of France?"}
     __key: "{{ gateway_api_key | default('') }}"
     __key_path: "{{ platform_api_key_file | default('', true) | expanduser if __key else '' }}"
@@ -76,6 +79,17 @@
       loop_control: {index_var: index}
       vars:
         __response: "{{ __smoke_test.results[index] }}"
+
+    - name: Connect to platform_edge_address from the controller
+      ansible.builtin.uri:
+        url: "{{ __edge_url }}/v1/models"
+        ca_path: "{{ omit if __edge_has_own_certificate else __ca_file }}"
+        use_proxy: false
+        timeout: 10
+        status_code: "{{ [-1] + range(200, 600) | list }}" # the closing message reports a failure
+      delegate_to: localhost
+      register: __smoke_test_edge
+      when: __edge_url | length > 0
 
     - name: Print how to connect
       sutazai.platform.display_text:

@@ -19,7 +19,7 @@ COLLECTION = os.path.dirname(os.path.dirname(os.path.dirname(os.path.realpath(__
 EXAMPLE = os.path.join(COLLECTION, "examples", "inventory")
 SHARED_HOSTS = os.path.join(COLLECTION, "examples", "shared_hosts.yml")
 SECRETS = os.path.join("group_vars", "all", "vault.example.yml")
-TEXT_OPTIONS = ("user", "bastion", "subnet", "vip", "gateway", "alert_webhook")
+TEXT_OPTIONS = ("user", "bastion", "subnet", "vip", "address", "proxy_protocol", "gateway", "alert_webhook")
 
 
 class ActionModule(ActionBase):

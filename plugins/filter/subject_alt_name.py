@@ -30,22 +30,15 @@ _value:
   type: str
 """
 
-import ipaddress
-import re
 from collections.abc import Callable
 
 from ansible.errors import AnsibleFilterError
-
-DNS_NAME = re.compile(r"(\*\.)?([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)*[a-z]([a-z0-9-]{0,61}[a-z0-9])?")
+from ansible_collections.sutazai.platform.plugins.module_utils.common import names
 
 
 def subject_alt_name(value: object) -> str:
-    name = str(value).lower()
-    try:
-        return f"IP:{ipaddress.ip_address(name)}"
-    except ValueError:
-        if DNS_NAME.fullmatch(name):
-            return f"DNS:{name}"
+    if name := names.subject_alt_name(value):
+        return name
     raise AnsibleFilterError(
         f"pki_edge_names contains '{value}', which is neither a DNS name nor an IP address. Write it without a "
         "scheme or port, such as api.example.com."

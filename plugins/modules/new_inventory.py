@@ -49,8 +49,16 @@ options:
       An unused address in the network, which keepalived uses as the virtual IP address of the load balancers. Without it, clients connect to the
       load balancers' own addresses.
     type: str
+  address:
+    description: The DNS name or IP address that leads clients to the load balancers, such as that of a provider's load balancer.
+    type: str
+    version_added: "0.4.0"
+  proxy_protocol:
+    description: The addresses or networks from which that load balancer sends the PROXY protocol, separated by commas.
+    type: str
+    version_added: "0.4.0"
   gateway:
-    description: The API gateway, V(envoy) or V(kong). Defaults to Envoy. Kong runs on two hosts, and its default package needs Debian 12 on x86_64.
+    description: The API gateway, V(envoy) or V(kong). Defaults to Envoy. Kong runs on two hosts.
     type: str
     version_added: "0.3.0"
   alert_webhook:

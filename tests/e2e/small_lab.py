@@ -29,7 +29,7 @@ SETTLED = {
     "Patroni": "curl -skf https://ADDRESS:8008/cluster | grep sync_standby && curl -skf https://ADDRESS:8008/readiness",
     "RabbitMQ": "ss -Hltn sport 5671 | grep .",
     "Redis": f"{REDIS} info replication | grep -E 'master_link_status:up|connected_slaves:2'",
-    "the edge": "systemctl is-active haproxy && systemctl is-active envoy-gateway",
+    "the edge": "systemctl is-active haproxy && (! test -e /etc/envoy-gateway -o -e /etc/kong || curl -sf ADDRESS:8100/status/ready)",
     "the containers": "docker service ls --format={{.Replicas}} | awk -F '[/ ]' '$1 != $2 {bad=1} END {exit bad || !NR}'",
     "the volumes": "sutazai-volumes health",
 }

@@ -36,7 +36,9 @@ def engine(node) -> Engine:
 
 
 def status(node, path: str) -> str:
-    return node.run(f"curl -s -o /dev/null -w '%{{http_code}}' http://{node.address}:{STATUS_PORT}{path}").strip()
+    return node.run(
+        f"curl -s -o /dev/null -w '%{{http_code}}' http://{node.address}:{STATUS_PORT}{path}", check=False
+    ).strip()
 
 
 def test_it_runs_and_starts_with_the_host(node, engine):

@@ -11,6 +11,7 @@ import http.client
 import json
 import os
 import re
+import shlex
 import shutil
 import signal
 import socket
@@ -33,6 +34,7 @@ from tests.integration.envoy_gateway import Backend
 from tests.integration.modules import run_ansible
 from tests.integration.ports import free_ports
 from tests.integration.redis_servers import certificates
+from tests.unit.roles.test_gateway_roles import Role, settings_of
 
 BINARY = shutil.which("haproxy", path=os.environ.get("PATH", "") + ":/usr/sbin")
 
@@ -299,6 +301,50 @@ def test_a_proxy_speaks_for_its_clients_and_others_for_themselves(edge):
             assert json.loads(proxy.getresponse().read())["x-forwarded-for"] == wanted
         proxy.close()
         assert balancer.request("127.0.0.50", X_Forwarded_For="10.0.0.1")[2]["x-forwarded-for"] == "127.0.0.50"
+    finally:
+        succeeded(edge.role("configure"))
+        balancer.reload()
+
+
+def exchange(port: int, source: str, header: bytes, path: str, tls: ssl.SSLContext | None = None) -> bytes:
+    with socket.create_connection((ADDRESSES["lb-2"], port), 60, (source, 0)) as plain:
+        plain.sendall(header)
+        with tls.wrap_socket(plain) if tls else plain as connection:
+            connection.sendall(f"GET {path} HTTP/1.1\r\nHost: edge\r\nConnection: close\r\n\r\n".encode())
+            return connection.makefile("rb").read()
+
+
+def test_an_external_load_balancer_names_its_clients_and_is_warned_of_a_stop(edge):
+    balancer, (health,) = edge.balancers["lb-2"], free_ports(1, addresses=(ADDRESSES["lb-2"],))
+    settings = {"haproxy_proxy_protocol_sources": ["127.0.0.0/27"], "haproxy_health_port": health}
+    succeeded(edge.role("configure", of={"lb-2": settings}))
+    balancer.reload()
+    tls = ssl.create_default_context(cafile=str(balancer.authority))
+    tls.check_hostname = False
+    first = b"PROXY TCP4 203.0.113.7 127.0.0.3 1 2\r\n"
+    second = bytes.fromhex("0d0a0d0a000d0a515549540a 2111000c cb007107 7f000003 00010002")
+    try:
+        for header in (first, second):
+            assert b'"x-forwarded-for": "203.0.113.7"' in exchange(balancer.port, "127.0.0.20", header, "/x", tls)
+            assert b" 308 " in exchange(balancer.redirect_port, "127.0.0.20", header, "/x")
+        # A listed address without the header, and a header from an unlisted address or from a host of the platform.
+        for source, header in (("127.0.0.20", b""), ("127.0.0.50", first), (ADDRESSES["gateway-1"], first)):
+            with pytest.raises((ssl.SSLError, ConnectionError)):
+                exchange(balancer.port, source, header, "/x", tls)
+        assert balancer.request(ADDRESSES["gateway-1"])[2]["x-forwarded-for"] == ADDRESSES["gateway-1"]
+
+        def statuses(path: str) -> set[bytes]:
+            local = first.replace(b"203.0.113.7", b"127.0.0.1")
+            return {exchange(health, "127.0.0.20", header, path).split()[1] for header in (b"", local, second)}
+
+        balancer.reload()  # the new worker takes over the internal sockets
+        assert statuses("/health") == {b"200"}
+        assert statuses("/stats") == statuses("/metrics") == statuses("/configuration") == {b"403"}
+        role = Role("haproxy", haproxy_health_notice_seconds=1, __haproxy_socket=f"{balancer.directory}/admin.sock")
+        stop = settings_of(role.file("unit.conf.j2"))["ExecStop"]
+        subprocess.run(shlex.split(stop.removeprefix("-")), check=True)
+        assert statuses("/health") == {b"503"}
+        assert balancer.request("127.0.0.50")[0] == 200
     finally:
         succeeded(edge.role("configure"))
         balancer.reload()

@@ -18,7 +18,12 @@ SOURCES = {
     **{name: f"`firewall_{name}`" for name in ("ssh_sources", "edge_clients", "data_clients", "operators")},
 }
 #: Defaults that are expressions without a number. tests/unit/plugins/test_firewall_policy.py compares them with the rules.
-COMPUTED = {"exporter_port": 9100, "firewall_ssh_ports": 22, "__envoy_sidecars[].sidecar_port": "21000 and up"}
+COMPUTED = {
+    "haproxy_health_port": 8405,
+    "exporter_port": 9100,
+    "firewall_ssh_ports": 22,
+    "__envoy_sidecars[].sidecar_port": "21000 and up",
+}
 PROTOCOLS = {"vrrp": "VRRP (IP protocol 112)", "esp": "ESP (IP protocol 50)"}
 
 

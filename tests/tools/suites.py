@@ -212,6 +212,13 @@ SUITES = {
         [REMOVE_LAB, *THREE_HOSTS[1:]],  # its own lab, because it adds a host
         lambda: named_files("power_faults"),
     ),
+    "cloud": Suite(
+        "Three hosts behind a provider's load balancer: a rolling restart, killed gateways and killed hosts",
+        (*roles("haproxy", "kong"), "playbooks/smoke_test.yml", *e2e("external_address", "gateway_faults")),
+        [REMOVE_LAB, *with_environment({"LAB_LOAD_BALANCER": "1"}, *THREE_HOSTS[1:])],
+        lambda: named_files("external_address"),
+        (*dependencies.LAB, "haproxy"),
+    ),
     "migration": Suite(
         "Three hosts and a Compose host: the migration, its rollback and its end, while clients write",
         (*MIGRATION, "lab/compose_*", "benchmarks/migration_compose"),
@@ -310,10 +317,13 @@ SUITES = {
         lambda: [pytest("stable service addresses", "-s", "tests/e2e/application_addresses.py", show=True)],
     ),
     "vm": Suite(
-        "One emulated machine: kernel settings, time, AppArmor, the firewall, the watchdog, a reboot and a power cut",
-        (*roles("base", "firewall"), "lab/vm.py", *e2e("virtual_machine")),
+        "Emulated machines: kernel settings, time, AppArmor, the firewall, the watchdog, a power cut and encrypted overlays",
+        (*roles("base", "firewall", "application_network"), "lab/vm.py", *e2e("virtual_machine", "overlay_networks")),
         [],
-        lambda: [pytest("the roles on a virtual machine", "-s", "tests/e2e/virtual_machine.py", show=True)],
+        lambda: [
+            pytest("the roles on a virtual machine", "-s", "tests/e2e/virtual_machine.py", show=True),
+            pytest("overlays between two nodes", "-s", "tests/e2e/overlay_networks.py", show=True),
+        ],
     ),
 }
 #: Other names that SUITE accepts.

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import ipaddress
 import json
 import re
 import secrets
@@ -10,8 +11,9 @@ import string
 import uuid
 from collections.abc import Callable, Mapping
 
+from ..common.names import is_edge_address
 from .ssh_access import host_variables
-from .topology import Topology, hosts_file
+from .topology import InvalidTopology, Topology, hosts_file
 
 #: The example's platform_name, wherever it stands.
 EXAMPLE_NAME = re.compile(r"\bproduction\b")
@@ -64,6 +66,24 @@ def with_values(text: str, values: Mapping[str, object]) -> str:
     return text
 
 
+def edge_address(text: str) -> str:
+    if text and not is_edge_address(text):
+        raise InvalidTopology(
+            f"new_inventory_address is '{text}'. Give a DNS name or an IP address without a scheme or port, such as api.example.com."
+        )
+    return text.lower()
+
+
+def networks(text: str) -> list[str]:
+    given = text.split(",") if text else []
+    try:
+        for one in given:
+            ipaddress.ip_network(one)
+    except ValueError as error:
+        raise InvalidTopology(f"new_inventory_proxy_protocol must list addresses or networks: {error}.") from None
+    return given
+
+
 def for_topology(
     example: Mapping[str, str], shared_hosts: str, topology: Topology, options: Mapping[str, str], ssh_hosts: object
 ) -> dict[str, str]:
@@ -78,12 +98,17 @@ def for_topology(
             "ansible_ssh_common_args": f"-o ProxyJump={bastion}" if bastion else None,
             "platform_subnet": str(topology.subnet),
             "platform_vip": str(topology.vip) if topology.vip else None,
+            "platform_edge_address": edge_address(options["address"]) or None,
         },
     )
     if not topology.vip:
         files[MAIN] = files[MAIN].replace("10.20.0.60", "<an unused address>")
     for path, values in (
         ("group_vars/gateways.yml", {"gateway_engine": topology.gateway_engine}),
+        (
+            "group_vars/load_balancers.yml",
+            {"haproxy_proxy_protocol_sources": networks(options["proxy_protocol"]) or None},
+        ),
         ("group_vars/redis.yml", {"redis_mode": topology.redis_mode}),
         ("group_vars/postgresql.yml", {"patroni_rto_preset": "fast"}),
         ("group_vars/all/consul.yml", {"consul_raft_multiplier": 3}),

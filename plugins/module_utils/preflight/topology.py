@@ -6,6 +6,7 @@ import ipaddress
 import re
 from collections import Counter, defaultdict
 
+from ..common.names import is_edge_address
 from ..common.problems import Problem, name_list, nearest
 from .known import GROUP_ROLES
 from .model import Host, Inventory, is_address
@@ -610,6 +611,18 @@ def vip(inventory: Inventory) -> list[Problem]:
     return problems
 
 
+def edge_address(inventory: Inventory) -> list[Problem]:
+    return [
+        Problem(
+            f"platform_edge_address is '{text}', which is neither a DNS name nor an IPv4 address.",
+            host.where("platform_edge_address"),
+            "Write it without a scheme or port, such as api.example.com.",
+        )
+        for host in inventory.hosts.values()
+        if (text := host.get("platform_edge_address")) and not is_edge_address(text)
+    ]
+
+
 RULES = (
     required_groups,
     unknown_groups,
@@ -631,4 +644,5 @@ RULES = (
     other_addresses,
     subnet,
     vip,
+    edge_address,
 )

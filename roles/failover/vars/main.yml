@@ -114,7 +114,8 @@ __failover_probe_ca_file: >-
      else (pki_state_directory if pki_state_directory is defined else platform_state_directory ~ '/pki') | expanduser | realpath ~ '/ca.crt' }}
 __failover_address: >-
   {{ __failover_edge.platform_edge_url | default('', true) | urlsplit('netloc')
-     or (__failover_edge | sutazai.platform.virtual_address or __failover_edge.platform_address) ~ ':' ~ __failover_edge.haproxy_port | default(443) }}
+     or (__failover_edge | sutazai.platform.virtual_address or __failover_edge.platform_edge_address | default('') or __failover_edge.platform_address)
+        ~ ':' ~ __failover_edge.haproxy_port | default(443) }}
 __failover_has_own_certificate: >-
   {{ __failover_edge.haproxy_tls_cert_file is defined or __failover_address.split(':')[0] in __failover_edge.haproxy_acme_names | default([]) }}
 __failover_rates:

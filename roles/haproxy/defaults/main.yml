@@ -3,6 +3,8 @@ haproxy_address: "*"
 haproxy_port: 443
 haproxy_redirect_port: 80
 haproxy_status_port: 8404
+haproxy_health_port: "{{ 8405 if platform_edge_address | default('') and not platform_vip | default('') else 0 }}"
+haproxy_health_notice_seconds: "{{ 30 if haproxy_health_port | int else 0 }}"
 haproxy_status_networks: "{{ [platform_subnet | default(platform_address), '127.0.0.0/8'] }}"
 haproxy_members: "{{ groups['load_balancers'] }}"
 haproxy_peers_port: 10000
@@ -25,6 +27,7 @@ haproxy_reissue_token_before: "{{ platform_consul_reissue_tokens_before | defaul
 haproxy_retire_former_token: "{{ platform_consul_retire_former_tokens | default(false) }}"
 haproxy_cors_origins: []
 haproxy_proxies: []
+haproxy_proxy_protocol_sources: []
 haproxy_rate_limits_enabled: true
 haproxy_client_requests_per_second: 100
 haproxy_key_requests_per_second: 200

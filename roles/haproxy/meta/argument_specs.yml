@@ -25,6 +25,16 @@ argument_specs:
         description: Plain HTTP port for C(/health), C(/metrics) and C(/stats). Listens on C(platform_address) and on the loopback address.
         type: int
         default: 8404
+      haproxy_health_port:
+        description: Plain HTTP port that serves only C(/health), for an external load balancer. 0 disables it.
+        type: int
+        default: "{{ 8405 if platform_edge_address | default('') and not platform_vip | default('') else 0 }}"
+      haproxy_health_notice_seconds:
+        description: >-
+          Time that an external load balancer needs to notice a change of C(/health). HAProxy fails that check for this long before it stops,
+          and the playbooks wait for this long after it starts.
+        type: int
+        default: "{{ 30 if haproxy_health_port | int else 0 }}"
       haproxy_status_networks:
         description: Networks that are allowed to access metrics and statistics.
         type: list
@@ -138,6 +148,13 @@ argument_specs:
         description: >-
           Addresses and networks of trusted proxies in front of the load balancers. HAProxy uses the last address in their C(X-Forwarded-For) header
           as the client address, so the proxies must set that header.
+        type: list
+        elements: str
+        default: []
+      haproxy_proxy_protocol_sources:
+        description: >-
+          Addresses and networks of external TCP load balancers. Their connections must start with a PROXY protocol header, version 1 or 2, which
+          names the client. The header is optional on C(haproxy_health_port). The inventory's hosts are exempt.
         type: list
         elements: str
         default: []

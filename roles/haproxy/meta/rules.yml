@@ -4,12 +4,18 @@ rules:
     otherwise: haproxy_members ({{ haproxy_members | join(', ') }}) must include {{ inventory_hostname }}. Add the host to the group load_balancers.
   - holds: "{{ haproxy_cors_origins | reject('regex', '^([*]|https?://[a-z0-9.-]+(:[0-9]+)?)\\Z') | length == 0 }}"
     otherwise: haproxy_cors_origins must list origins in lower case and without a path, such as https://chat.example.com, or "*".
+  - holds: "{{ haproxy_proxy_protocol_sources | reject('regex', '^[0-9a-fA-F:.]*[:.][0-9a-fA-F]*(/[1-9][0-9]*)?\\Z') | length == 0 }}"
+    otherwise: >-
+      haproxy_proxy_protocol_sources is {{ haproxy_proxy_protocol_sources }}. List only your load balancer's IP addresses or networks, such as
+      10.0.0.200 or 10.0.1.0/24, because they can claim any client address.
+  - holds: "{{ haproxy_health_notice_seconds | int >= 0 }}"
+    otherwise: haproxy_health_notice_seconds must be 0 or more, but is {{ haproxy_health_notice_seconds }}.
   - holds: "{{ haproxy_gateways | length > 0 }}"
     otherwise: haproxy_gateways must not be empty. Add at least one host to the group gateways.
   - holds: "{{ __haproxy_ports | unique | length == __haproxy_ports | length }}"
     otherwise: >-
-      haproxy_port, haproxy_redirect_port, haproxy_status_port, haproxy_peers_port and the ports in haproxy_tcp_frontends must all differ, but are
-      {{ __haproxy_ports | join(', ') }}. Change the duplicate port.
+      haproxy_port, haproxy_redirect_port, haproxy_status_port, haproxy_health_port, haproxy_peers_port and the ports in haproxy_tcp_frontends must
+      all differ, but are {{ __haproxy_ports | join(', ') }}. Change the duplicate port.
   - holds: "{{ haproxy_client_requests_per_second | int > 0 }}"
     otherwise: >-
       haproxy_client_requests_per_second must be greater than 0, but is {{ haproxy_client_requests_per_second }}. To disable rate limits, set

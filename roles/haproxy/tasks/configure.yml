@@ -32,6 +32,7 @@
 - name: Write the HAProxy configuration and certificate reload hook
   sutazai.platform.files:
     files:
+      - "{{ __haproxy_hosts_file }}"
       - path: "{{ __haproxy_configuration }}"
         content: "{{ __haproxy_rendered | replace('@VERSION@', __haproxy_version) }}"
         group: haproxy

@@ -32,3 +32,15 @@
              if __haproxy_answer.content != __haproxy_version
              else 'has no healthy gateway (' ~ haproxy_gateways | join(', ') ~ ', port ' ~ haproxy_gateways_status_port ~ ')' }}
           after {{ haproxy_wait_seconds }} s. Check the log with journalctl -u haproxy.
+
+# The unit writes the state file when HAProxy starts. No other load balancer may stop before this one gets requests.
+- name: Wait until the external load balancer has noticed HAProxy's start
+  ansible.builtin.find:
+    paths: ["{{ haproxy_state_file | dirname }}"]
+    patterns: ["{{ haproxy_state_file | basename }}"]
+    age: "{{ haproxy_health_notice_seconds }}"
+  register: __haproxy_noticed
+  until: __haproxy_noticed.matched > 0
+  retries: "{{ haproxy_health_notice_seconds }}"
+  delay: 2
+  when: haproxy_health_notice_seconds | int > 0 and haproxy_wait_seconds | int > 0 and not ansible_check_mode

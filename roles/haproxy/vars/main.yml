@@ -7,10 +7,20 @@ __haproxy_host: "{{ '[' ~ platform_address ~ ']' if ':' in platform_address else
 __haproxy_tls_key_file: "{{ haproxy_tls_cert_file | splitext | first }}.key"
 __haproxy_window_seconds: 10
 __haproxy_ports: >-
-  {{ ([haproxy_port, haproxy_redirect_port, haproxy_status_port, haproxy_peers_port] + haproxy_tcp_frontends | map(attribute='port'))
-     | map('int') | select }}
+  {{ ([haproxy_port, haproxy_redirect_port, haproxy_status_port, haproxy_health_port, haproxy_peers_port]
+      + haproxy_tcp_frontends | map(attribute='port')) | map('int') | select }}
 __haproxy_names: "{{ haproxy_tcp_frontends | map(attribute='name') }}"
+# A line of the configuration can have only 64 words.
+__haproxy_hosts_file:
+  path: "{{ __haproxy_configuration | dirname }}/platform.hosts"
+  state: "{{ 'file' if haproxy_proxy_protocol_sources else 'absent' }}"
+  content: |
+    {% for host in (groups['all'] if haproxy_proxy_protocol_sources else []) | sort if 'platform_address' in hostvars[host] %}
+    {{ hostvars[host].platform_address }}
+    {% endfor %}
+    {{ platform_vip | default('') }}
 __haproxy_reload_paths:
+  - "{{ __haproxy_hosts_file.path }}"
   - "{{ __haproxy_configuration }}"
   - "{{ __haproxy_certificate_list.path }}"
   - "{{ haproxy_tls_cert_file }}"
@@ -23,7 +33,8 @@ __haproxy_version: "{{ __haproxy_rendered | hash('sha256') }}"
 
 __haproxy_service_hosts: "{{ __haproxy_applications.hosts.values() | flatten }}"
 __haproxy_platform_hosts: >-
-  {{ haproxy_acme_names + [platform_edge_url | default('', true) | urlsplit('hostname')] + groups['all'] | default([])
+  {{ haproxy_acme_names + [platform_edge_url | default('', true) | urlsplit('hostname'), platform_edge_address | default('', true) | string | lower]
+     + groups['all'] | default([])
      + (['edge'] + groups['all'] | default([])) | product([platform_domain | default('')]) | map('join', '.') }}
 __haproxy_lists_certificates: "{{ (__haproxy_service_hosts + haproxy_acme_names) | length > 0 }}"
 __haproxy_certificates: >-

@@ -74,7 +74,7 @@ __pki_edge_names: >-
   {%- set names = [] -%}
   {%- if 'load_balancers' in group_names -%}
     {%- set _ = names.extend(['DNS:edge.' ~ platform_domain] + (['IP:' ~ platform_vip] if platform_vip | default('') else [])) -%}
-    {%- set _ = names.extend(pki_edge_names | map('sutazai.platform.subject_alt_name')) -%}
+    {%- set _ = names.extend((pki_edge_names + [platform_edge_address | default('')] | select | list) | map('sutazai.platform.subject_alt_name')) -%}
     {%- set _ = names.extend((applications | default([]) | sutazai.platform.application_paths).hosts.platform | map('sutazai.platform.subject_alt_name')) -%}
   {%- endif -%}
   {{ names | unique | reject('in', __pki_host_names + __pki_service_names) }}

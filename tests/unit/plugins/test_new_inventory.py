@@ -14,8 +14,7 @@ from ansible.errors import AnsibleActionFail
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.sutazai.platform.plugins.action.new_inventory import ActionModule
 from ansible_collections.sutazai.platform.plugins.module_utils.bundle import new_inventory
-from ansible_collections.sutazai.platform.plugins.module_utils.preflight import capacity, kong, plan
-from ansible_collections.sutazai.platform.plugins.module_utils.preflight.hosts import HOST_RULES
+from ansible_collections.sutazai.platform.plugins.module_utils.preflight import capacity, plan
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight.inventory import check
 
 from tests.unit.plugins.module_utils.preflight.test_preflight_messages import collected, examine
@@ -185,7 +184,7 @@ def test_each_gateway_fits_three_small_hosts_with_monitoring(tmp_path, gateway, 
         assert capacity.memory(name, planned, state) + capacity.cpus(name, planned, state) == []
 
 
-def test_preflight_rejects_the_default_kong_package_on_other_systems(tmp_path):
+def test_only_the_default_kong_package_needs_x86_64(tmp_path):
     write(path=str(tmp_path / "prod"), hosts=hosts(3), gateway="kong")
     (tmp_path / "prod/host_vars").mkdir()
     (tmp_path / "prod/host_vars/host-1.yml").write_text("kong_package_url: https://example.com/own.deb")
@@ -193,13 +192,29 @@ def test_preflight_rejects_the_default_kong_package_on_other_systems(tmp_path):
     (problem,) = check(found)[0]
     assert "kong_package_sha256 has an invalid checksum for own.deb" in problem.what
 
-    def rejected(release: str, architecture: str) -> list[str]:
-        state = {"release": {"release": release}, "architecture": architecture}
-        return [name for name, host in found.hosts.items() if kong.package(name, plan.plan(found, host), state)]
+    limited = [name for name, host in found.hosts.items() if "Kong" in str(plan.amd64_only(found, host))]
+    assert limited == ["host-0"]
 
-    assert kong.package in HOST_RULES
-    assert rejected("12", "x86_64") == []
-    assert rejected("13", "x86_64") == rejected("12", "aarch64") == ["host-0"]
+
+def test_an_address_and_its_load_balancer_reach_the_inventory(tmp_path):
+    write(
+        path=str(tmp_path / "prod"), hosts=hosts(3), address="API.example.com", proxy_protocol="10.1.2.200,10.1.3.0/24"
+    )
+    found = collected(tmp_path / "prod")
+    host = found.hosts["host-0"]
+    assert check(found)[0] == []
+    assert host.get("platform_edge_address") == "api.example.com"
+    assert host.get("haproxy_proxy_protocol_sources") == ["10.1.2.200", "10.1.3.0/24"]
+    assert 8405 in [one["port"] for one in plan.plan(found, host)["ports"]]
+
+
+@pytest.mark.parametrize(
+    "options", [{"address": "https://a.example"}, {"address": "*.example"}, {"proxy_protocol": "lb"}]
+)
+def test_an_invalid_address_writes_nothing(tmp_path, options):
+    with pytest.raises(Exception, match=f"new_inventory_{next(iter(options))}"):
+        write(path=str(tmp_path / "prod"), hosts=hosts(3), **options)
+    assert not (tmp_path / "prod").exists()
 
 
 def test_host_names_that_yaml_reads_as_booleans_stay_names(tmp_path):

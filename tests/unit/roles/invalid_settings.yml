@@ -238,6 +238,8 @@ guard:
     - [{guard_rules: [{path: /, port: 80, users: [ann]}]}, "users for web: ann."]
 haproxy:
   invalid:
+    - [{haproxy_proxy_protocol_sources: [0.0.0.0/0], haproxy_health_notice_seconds: -1}, claim any client address, but is -1]
+    - [{haproxy_proxy_protocol_sources: [lb.example.com]}, claim any client address]
     - [{haproxy_acme_names: [api.example.com]}, haproxy_acme_directory_url is, haproxy_acme_email is]
     - - haproxy_acme_names: ["*.example.com"]
         haproxy_acme_directory_url: https://ca.example/dir

@@ -17,6 +17,8 @@ platform_datacenter: main
 platform_subnet: 10.20.0.0/24
 # The virtual IP address that keepalived moves between the load balancers. Without it, clients use the load balancers' own addresses.
 platform_vip: 10.20.0.60
+# In a cloud, set the name or address of the provider's load balancer instead (docs/lookup/gateway.md#without-a-virtual-address).
+# platform_edge_address: api.example.com
 # Set platform_address and platform_failure_domain for each host in hosts.yml.
 
 # The directory .state in this inventory has the internal CA, whose key is encrypted. Commit it (docs/operate/secrets.md#what-to-back-up).
