@@ -25,10 +25,9 @@ options:
     type: bool
     default: false
   nodes:
-    description: The host names of the nodes that take part.
-    type: list
-    elements: str
-    default: []
+    description: The names of the hosts that take part, by address.
+    type: dict
+    default: {}
   containers:
     description: The result of the step V(start).
     type: dict
@@ -54,7 +53,7 @@ EXAMPLES = r"""
 - name: Start the test containers
   sutazai.platform.application_overlay_test:
     step: start
-    nodes: [a, b, c]
+    nodes: {10.0.0.1: a, 10.0.0.2: b}
 """
 
 RETURN = r"""
@@ -113,7 +112,7 @@ def main() -> None:
         argument_spec={
             "step": {"type": "str", "choices": ["prepare", "start", "send", "remove"], "required": True},
             "manager": {"type": "bool", "default": False},
-            "nodes": {"type": "list", "elements": "str", "default": []},
+            "nodes": {"type": "dict", "default": {}},
             "containers": {"type": "dict", "default": {}},
             "encrypted": {"type": "bool", "default": True},
             "mtu": {"type": "int", "default": 1500},

@@ -18,11 +18,12 @@ import struct
 import tarfile
 import tempfile
 import time
-from collections.abc import Collection, Mapping
+from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any
 
 from ..swarm.engine import Engine, EngineRefused, find_service, load_image, tasks_of
+from ..swarm.state import node_of
 
 NAME = "sutazai-overlay-test"
 #: Swarm first tries to pull the image, which fails at once at this address.
@@ -52,8 +53,8 @@ def add_image(engine: Engine) -> None:
         load_image(engine, file.name, 60)
 
 
-def start(engine: Engine, options: Mapping[str, str], nodes: Collection[str], seconds: int) -> dict[str, str]:
-    """Starts the containers, and returns their addresses by host name. A drained node gets none."""
+def start(engine: Engine, options: Mapping[str, str], nodes: Mapping[str, str], seconds: int) -> dict[str, str]:
+    """Starts the containers, and returns their addresses by host. `nodes` has the host of each address. A drained node gets none."""
     network = {"Name": NAME, "Driver": "overlay", "Internal": True, "Options": dict(options), "CheckDuplicate": True}
     container = {
         "Image": IMAGE,
@@ -70,12 +71,8 @@ def start(engine: Engine, options: Mapping[str, str], nodes: Collection[str], se
     template = {"ContainerSpec": container, "Networks": [{"Target": target}]}
     service = {"Name": NAME, "Mode": {"Global": {}}, "TaskTemplate": template, "EndpointSpec": {"Mode": "dnsrr"}}
     created = engine.request("POST", "/services/create", service)["ID"]
-    names = {
-        node["ID"]: node["Description"]["Hostname"]
-        for node in engine.get("/nodes")
-        if node["Description"]["Hostname"] in nodes
-        and (node["Spec"]["Availability"], node["Status"]["State"]) == ("active", "ready")
-    }
+    members = map(node_of, engine.get("/nodes"))
+    names = {one.id: nodes[one.address] for one in members if one.address in nodes and one.availability == "active"}
     deadline = time.monotonic() + seconds
     while True:
         tasks = [task for task in tasks_of(engine, created) if task.get("NodeID") in names]

@@ -19,7 +19,7 @@
     - name: Start a test container on each node
       sutazai.platform.application_overlay_test:
         step: start
-        nodes: "{{ ansible_play_hosts | map('split', '.') | map('first') | list }}"
+        nodes: "{{ dict(ansible_play_hosts | map('extract', hostvars, 'platform_address') | zip(ansible_play_hosts)) }}"
       register: __application_network_test
       when: __application_network_is_manager
 
@@ -27,7 +27,7 @@
       sutazai.platform.application_overlay_test:
         step: send
         containers: "{{ __containers }}"
-      when: inventory_hostname.split('.')[0] in __containers
+      when: inventory_hostname in __containers
       vars:
         __containers: "{{ hostvars[__application_network_tester].__application_network_test.containers }}"
   always:
