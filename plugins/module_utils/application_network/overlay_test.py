@@ -19,6 +19,7 @@ import tarfile
 import tempfile
 import time
 from collections.abc import Mapping
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from typing import Any
 
@@ -110,14 +111,11 @@ def remove_image(engine: Engine) -> None:
 
 
 def unreachable(engine: Engine, addresses: Mapping[str, str], seconds: int) -> dict[str, list[str]]:
-    """Returns the hosts that respond to no packet (`all`), or only to small ones (`large`). Moves this process into the container's network."""
+    """Returns the hosts that respond to no packet (`all`), or only to small ones (`large`)."""
     containers = [one for one in engine.get("/containers/json") if one["Image"].startswith(IMAGE)]
     if not containers:
         raise TimeoutError("the test container has stopped")
-    with open(engine.get(f"/containers/{containers[0]['Id']}/json")["NetworkSettings"]["SandboxKey"], "rb") as network:
-        if ctypes.CDLL(None, use_errno=True).setns(network.fileno(), CLONE_NEWNET):
-            raise OSError(ctypes.get_errno(), "cannot enter the test container's network")
-    with socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP) as icmp:
+    with _icmp_socket(engine.get(f"/containers/{containers[0]['Id']}/json")["NetworkSettings"]["SandboxKey"]) as icmp:
         mtu = struct.unpack_from("16xi", fcntl.ioctl(icmp, SIOCGIFMTU, struct.pack("40s", b"eth0")))[0]
         silent = _silent(
             icmp, {(address, size) for address in addresses.values() for size in (SMALL_BYTES, mtu)}, seconds
@@ -125,6 +123,19 @@ def unreachable(engine: Engine, addresses: Mapping[str, str], seconds: int) -> d
     none = [name for name, address in addresses.items() if (address, SMALL_BYTES) in silent]
     large = [name for name, address in addresses.items() if (address, mtu) in silent and name not in none]
     return {"all": none, "large": large}
+
+
+def _icmp_socket(namespace: str) -> socket.socket:
+    """Opens a socket in a network namespace. A temporary thread enters it, because Mitogen reuses the module's process."""
+
+    def enter() -> socket.socket:
+        with open(namespace, "rb") as network:
+            if ctypes.CDLL(None, use_errno=True).setns(network.fileno(), CLONE_NEWNET):
+                raise OSError(ctypes.get_errno(), "cannot enter the test container's network")
+        return socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP)
+
+    with ThreadPoolExecutor(1) as thread:
+        return thread.submit(enter).result()
 
 
 def _silent(icmp: socket.socket, waiting: set[Any], seconds: int) -> set[Any]:
