@@ -25,7 +25,8 @@ systemd-run -u docker-$n -p NetworkNamespacePath=/run/netns/$n -p Type=notify -p
     -H unix:///run/$n.sock --containerd /run/containerd/containerd.sock --containerd-namespace $n \
     --data-root /var/lib/$n --exec-root /run/$n --pidfile /run/$n.pid"
 echo "#!/bin/sh
-exec sudo nsenter --net=/run/netns/$n unshare --mount sh -c 'mount --bind /run/$n.sock /run/docker.sock; exec python3 \\"\\$@\\"' - \\"\\$@\\"" > /usr/bin/python3-$n
+exec sudo nsenter --net=/run/netns/$n unshare --mount sh -c 'mount --bind /run/$n.sock /run/docker.sock; exec python3 \\"\\$@\\"' - \\"\\$@\\"" \
+    > /usr/bin/python3-$n
 chmod +x /usr/bin/python3-$n
 tar -C /usr/bin -c busybox | docker -H unix:///run/$n.sock import - 127.0.0.1:1/busybox
 """

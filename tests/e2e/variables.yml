@@ -14,8 +14,7 @@
       vars:
         __names: >-
           {{ ['ansible_host', 'ansible_user', 'ansible_ssh_private_key_file', 'ansible_private_key_file', 'ansible_ssh_common_args',
-              'inventory_hostname', 'group_names', 'gateway_engine', 'envoy_sidecars', 'haproxy_client_requests_per_second', 'platform_vip', 'platform_edge_address',
-             
+              'inventory_hostname', 'group_names', 'gateway_engine', 'envoy_sidecars', 'haproxy_client_requests_per_second', 'platform_vip',
               'flower_password', 'flower_rabbitmq_password', 'flower_user', 'registry_password', 'registry_images', 'prometheus_password',
               'otel_collector_password', 'neo4j_password', 'redis_mode', 'celery_memory_store']
              + (['gateway_api_key'] if groups.gateways is defined and 'consumers' in hostvars[groups.gateways[0]].gateway_routes else [])

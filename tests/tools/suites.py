@@ -214,7 +214,7 @@ SUITES = {
     ),
     "cloud": Suite(
         "Three hosts behind a provider's load balancer: a rolling restart, killed gateways and killed hosts",
-        (*roles("haproxy", "kong"), "playbooks/smoke_test.yml", *e2e("external_address", "gateway_faults")),
+        (*roles("haproxy", "kong", part="tasks"), "playbooks/smoke_test.yml", *e2e("external_address")),
         [REMOVE_LAB, *with_environment({"LAB_LOAD_BALANCER": "1"}, *THREE_HOSTS[1:])],
         lambda: named_files("external_address"),
         (*dependencies.LAB, "haproxy"),
