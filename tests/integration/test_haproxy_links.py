@@ -37,7 +37,7 @@ class Balancer:
         hosts = {name: {"platform_address": "127.0.0.1"} for name in "abc"}
         variables = {"hostvars": hosts, "groups": {"consul_servers": hosts}, "inventory_hostname": "a"}
         variables |= {"haproxy_members": hosts, "haproxy_gateways": hosts, "haproxy_status_port": self.port}
-        rendered = template.render({**variables, "__haproxy_host": "127.0.0.2"})
+        rendered = template.render({**variables, "__haproxy_host": "127.0.0.2", "haproxy_health_port": 0})
         return HEAD.format(directory=self.directory) + rendered.replace(" check inter", " inter") + "\n"
 
     def command(self, text):

@@ -176,7 +176,7 @@ def test_the_forwarded_path_suits_kong_and_a_relay_that_ignores_the_headers(
     monkeypatch.setitem(chain.routes, "/apps/shop/", chain.routes["/v1"])
     path = send(chain.edge.balancer, "POST", PREFIXES[name] + rest, VALID)[1].split()[1]
     assert path == PREFIXES[name] + forwarded
-    routes = [each for entry in chain.kong["services"] for each in entry["routes"] if "POST" in each["methods"]]
+    routes = [each for entry in chain.kong["services"] for each in entry["routes"] if "POST" in each.get("methods", ())]
     matching = [each for each in routes if re.match(each["paths"][0].removeprefix("~"), path)]
     chosen = max(matching, key=lambda each: each["regex_priority"])
     assert chosen["name"].startswith("own-shop" if name == "open" else "app-shop")
