@@ -83,7 +83,7 @@ class Platform:
         for part in dict.fromkeys(("playbooks", *known, *parts)):
             shutil.copytree(ROOT / part, self.collection / part, ignore=shutil.ignore_patterns("__pycache__"))
         self.write("plugins/action/note.py", NOTE)
-        for check in ("check_releases", "applications/check_data", "applications/check_routes"):
+        for check in ("check_network", "check_releases", "applications/check_data", "applications/check_routes"):
             self.write(f"playbooks/parts/{check}.yml", [{"hosts": "{{ [] }}", "gather_facts": False}])
         self.write("plugins/action/display_text.py", (ROOT / "plugins/action/display_text.py").read_text())
         self.playbook = self.collection / "playbooks" / f"{playbook}.yml"
