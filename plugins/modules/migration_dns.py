@@ -264,6 +264,13 @@ def main() -> None:
     )
     if dns is None:
         module.fail_json(msg=missing_required_lib("dnspython"))
+    for address in module.params["addresses"]:
+        try:
+            ip_address(address)
+        except ValueError:
+            module.fail_json(
+                msg=f"{address} is not an IP address. List the new platform's addresses in migration_dns_addresses."
+            )
     try:
         module.exit_json(**work(module.params, module.check_mode))
     except Stopped as failure:

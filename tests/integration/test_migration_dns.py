@@ -136,7 +136,7 @@ def test_a_rollback_restores_the_previous_records_after_a_repeated_change(zone: 
     }
     inventory = {
         "legacy_gateway": {"hosts": {"old-1": gateway}},
-        "load_balancers": {"hosts": {"lb-1": {"platform_address": "10.20.0.60"}}},
+        "load_balancers": {"hosts": {"lb-1": {"platform_address": "10.20.0.9", "platform_edge_address": "10.20.0.60"}}},
     }
     (tmp_path / "hosts.json").write_text(json.dumps(inventory))
     own = {
@@ -170,3 +170,7 @@ def test_a_rollback_restores_the_previous_records_after_a_repeated_change(zone: 
         "ipv6_ttl": 900,
     }
     assert not (tmp_path / "previous-dns.json").exists()
+
+
+def test_a_name_instead_of_an_address_fails_the_trial(zone: Zone) -> None:
+    assert "migration_dns_addresses" in zone.module(addresses=["lb.example.com"], only_try=True)["msg"]

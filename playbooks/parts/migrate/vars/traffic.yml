@@ -47,7 +47,9 @@ __migration_dns_file: "{{ __migration_traffic_directory }}/previous-dns.json"
 __migration_traffic_unit: sutazai-old-address
 __migration_traffic_balancers: "{{ groups['load_balancers'] }}"
 
-__migration_vip: "{{ lookup('sutazai.platform.host_variable', 'platform_vip', host=__migration_traffic_balancers | first, default='') }}"
+__migration_edge: >-
+  {{ query('sutazai.platform.host_variable', 'platform_vip', 'platform_edge_address', host=__migration_traffic_balancers | first, default='')
+     | select | list }}
 __migration_dns:
   name: "{{ __migration_traffic_host.migration_dns_name | default('') }}"
   zone: "{{ __migration_traffic_host.migration_dns_zone | default(omit) }}"
@@ -56,4 +58,6 @@ __migration_dns:
   key_secret: "{{ __migration_traffic_host.migration_dns_key_secret | default(omit) }}"
   key_algorithm: "{{ __migration_traffic_host.migration_dns_key_algorithm | default(omit) }}"
   ttl: "{{ __migration_traffic_host.migration_dns_ttl | default(omit) }}"
-  addresses: "{{ [__migration_vip] if __migration_vip else __migration_traffic_balancers | map('extract', hostvars, 'platform_address') | list }}"
+  addresses: >-
+    {{ __migration_traffic_host.migration_dns_addresses | default(__migration_edge[:1], true)
+       or __migration_traffic_balancers | map('extract', hostvars, 'platform_address') | list }}
