@@ -11,12 +11,13 @@
     __addresses: "{{ [platform_vip] if platform_vip | default('', true) else __balancers }}"
     __port: "{{ '' if haproxy_port | default(443) | int == 443 else ':' ~ haproxy_port }}"
     __urls: >-
-      {{ [platform_edge_url.rstrip('/')] if platform_edge_url | default('', true)
+      {{ [platform_edge_url.rstrip('/')] if platform_edge_url | default('', true) else [__edge_url] if __from_controller
          else ['https://'] | product(__addresses, [__port]) | map('join') | list }}
     __own_certificate: "{{ haproxy_tls_cert_file is defined or __urls[0] | urlsplit('hostname') in haproxy_acme_names | default([]) }}"
-    # Not the target of the model request: many providers' load balancers cannot serve their own backends.
+    # No host sends a request to this URL, because many providers' load balancers cannot serve their own backends.
     __edge_url: "{{ 'https://' ~ platform_edge_address ~ __port if platform_edge_address | default('') else '' }}"
     __edge_has_own_certificate: "{{ haproxy_tls_cert_file is defined or platform_edge_address | default('') in haproxy_acme_names | default([]) }}"
+    __from_controller: "{{ __edge_url != '' and haproxy_tls_cert_file is defined and not platform_edge_url | default('', true) }}"
     __task: {tenant_id: 1, agent_id: smoke-test, prompt: "What is the capital of France?"}
     __key: "{{ gateway_api_key | default('') }}"
     __key_path: "{{ platform_api_key_file | default('', true) | expanduser if __key else '' }}"
@@ -56,6 +57,7 @@
             timeout: 40
             status_code: [200, 400, 401, 403, 404, 422] # a retry would not change these
           loop: "{{ __urls }}"
+          delegate_to: "{{ 'localhost' if __from_controller else omit }}"
           register: __smoke_test
           until: __smoke_test is succeeded
           retries: 12
@@ -73,6 +75,7 @@
           The platform is installed, but POST {{ item }}/v1/tasks did not return a finished task. Status: {{ __response.status | default('none') }}.
           Response: {{ __response.json | default(__response.msg | default('none')) }}.
           {{ 'Check that gateway_api_key belongs to a consumer in gateway_routes that may use tenant 1.' if __response.status | default(0) in [401, 403]
+             else 'Check that the controller reaches that address, or set platform_edge_url to a URL that the hosts reach.' if __from_controller
              else 'Set platform_edge_url to a name in haproxy_tls_cert_file.' if __own_certificate and platform_edge_url is not defined
              else 'The playbook sutazai.platform.status shows which component is unhealthy.' }}
       loop: "{{ __urls }}"
