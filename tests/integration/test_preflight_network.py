@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import shutil
 import subprocess
-import sys
 
 import pytest
 
@@ -25,13 +24,10 @@ def preflight(hosts, tmp_path):  # noqa: F811 the fixture
             table ip provider {{ chain out {{ type filter hook output priority 0; {dropped}; }}; }}
             table ip own {{ chain in {{ type filter hook input priority 0; policy drop; }}; }}"""
         subprocess.run([*hosts["lb-2"].inside, "nft", "-f", "-"], input=tables, text=True, check=True)
-        members = {}
-        for name, host in hosts.items():
-            python = tmp_path / f"python-{name}"
-            python.write_text(f'#!/bin/sh\nexec {" ".join(host.inside)} {sys.executable} "$@"\n')
-            python.chmod(0o755)
-            members[name] = {"platform_address": ADDRESSES[name], "ansible_python_interpreter": str(python)}
-            members[name]["__preflight_host"] = {"state": {"apt_configured": name not in new}}
+        members = {
+            name: {**host.variables(tmp_path), "__preflight_host": {"state": {"apt_configured": name not in new}}}
+            for name, host in hosts.items()
+        }
         variables |= {"ansible_connection": "local", "ansible_become": False, "platform_vip": "10.20.0.70"}
         variables["__preflight_inventory"] = {"plan": {}, "members": ADDRESSES}
         inventory = {"all": {"vars": variables, "children": {group: {"hosts": members} for group in GROUPS}}}

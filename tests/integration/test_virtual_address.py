@@ -31,6 +31,12 @@ class Host:
     def ip(self, *arguments: str) -> str:
         return run(*self.inside, "ip", *arguments)
 
+    def variables(self, directory) -> dict:
+        python = directory / f"python-{self.name}"
+        python.write_text(f'#!/bin/sh\nexec {" ".join(self.inside)} {sys.executable} "$@"\n')
+        python.chmod(0o755)
+        return {"platform_address": ADDRESSES[self.name], "ansible_python_interpreter": str(python)}
+
     def hardware(self) -> str:
         return json.loads(self.ip("-json", "link", "show", "eth0"))[0]["address"]
 
@@ -67,12 +73,7 @@ def hosts():
 
 def judged(hosts: dict[str, Host], tmp_path, members: list[str], *options: str) -> subprocess.CompletedProcess:
     """By the role's own tasks, on hosts whose Python runs in their networks."""
-    inventory = {}
-    for name, host in hosts.items():
-        python = tmp_path / f"python-{name}"
-        python.write_text(f'#!/bin/sh\nexec {" ".join(host.inside)} {sys.executable} "$@"\n')
-        python.chmod(0o755)
-        inventory[name] = {"platform_address": ADDRESSES[name], "ansible_python_interpreter": str(python)}
+    inventory = {name: host.variables(tmp_path) for name, host in hosts.items()}
     variables = {"ansible_connection": "local", "keepalived_virtual_address": VIRTUAL, "keepalived_members": members}
     (tmp_path / "hosts.json").write_text(json.dumps({"all": {"hosts": inventory, "vars": variables}}))
     tasks = [{"ansible.builtin.import_role": {"name": "sutazai.platform.keepalived", "tasks_from": "stranger"}}]
