@@ -27,6 +27,7 @@ releases:
         - Phase 1 of a migration rehearses the rollback of volumes and PostgreSQL. A rollback keeps a volume's old files.
         - The migration report names functions that rely on ``search_path``, and clients that would lose ``BYPASSRLS``.
       security_fixes:
+        - The default Kong is 3.9.5, which fixes two vulnerabilities of nginx.
         - The load balancers replace or remove a client's ``X-Forwarded-Host``, ``-Path``, ``-Port``, ``-Prefix`` and ``X-Real-IP`` on every route.
         - With ansible-core 2.22, an error of ``migration_rabbitmq`` no longer shows the password of the shovels' user, and reports and exports mask the secrets that they quote.
         - The hosts and the bucket remember revoked keys. No checkout, recovery or rebuild restores one without ``platform_restore_keys``.

@@ -1,5 +1,5 @@
 ---
-kong_version: 3.9.3
+kong_version: 3.9.5
 kong_package_url: "{{ __kong_repository }}/kong_{{ kong_version }}/kong_{{ kong_version }}_amd64.deb"
 kong_package_file: "{{ kong_package_url | basename }}"
 kong_package_sha256: "{{ __kong_checksums[kong_package_file] | default('') }}"

@@ -11,7 +11,7 @@ argument_specs:
       kong_version:
         description: Kong version in the package. Must be a 3.9 release.
         type: str
-        default: 3.9.3
+        default: 3.9.5
       kong_package_url:
         description: >-
           URL of the Kong C(.deb) package. The default fits Debian 12 and 13 on x86_64; other hosts need your own package.

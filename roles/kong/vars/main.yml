@@ -2,6 +2,7 @@
 # The URL and the checksum are those of Dockerfile.deb in the repository Kong/docker-kong.
 __kong_repository: https://packages.konghq.com/public/gateway-39/deb/debian/pool/bookworm/main/k/ko
 __kong_checksums:
+  kong_3.9.5_amd64.deb: 99b8e6da3bf807743d8522e55572669e287d4899818947e9659ec13ddef4edf4
   kong_3.9.3_amd64.deb: 3b6c05db3ee5ed95e497b93c30293e3c870878fcc23820868e28cc2e15ced1bd
 __kong_uses_default_package: >-
   {{ kong_package_url.startswith(__kong_repository) and kong_package_file in __kong_checksums
