@@ -74,10 +74,13 @@ from ansible_collections.sutazai.platform.plugins.module_utils.packages.release_
 from ansible_collections.sutazai.platform.plugins.module_utils.postgresql.major_upgrade import OLD_DATA
 from ansible_collections.sutazai.platform.plugins.module_utils.preflight import host_state
 
-APT, STAGED, UNITS = Path("/etc/apt"), STATE / "apt", Path(removal.UNIT_DIRECTORY)
+APT = Path("/etc/apt")
+STAGED = STATE / "apt"
+UNITS = Path(removal.UNIT_DIRECTORY)
 #: The packages to add. The file exists from the end of the download to the end of the installation.
 PENDING = STAGED / "pending.json"
-LOG, REBOOT = STATE / "apt.log", Path("/run/sutazai-debian-upgrade.reboot")
+LOG = STATE / "apt.log"
+REBOOT = Path("/run/sutazai-debian-upgrade.reboot")
 #: The hosts need their DNS, their firewall and their certificates during the upgrade.
 KEEP_RUNNING = ("consul*", "sutazai-firewall*", "sutazai-pki-*")
 FREE_MIB = {"/usr": 2048, "/var": 3072, "/boot": 300}
