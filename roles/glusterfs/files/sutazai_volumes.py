@@ -1,4 +1,3 @@
-#!/usr/bin/python3 -I
 """Checks and repairs the GlusterFS volume that holds the applications' replicated volumes."""
 
 from __future__ import annotations

@@ -12,7 +12,7 @@ __glusterfs_common_names: "{{ (glusterfs_members + glusterfs_clients) | map('reg
 
 __glusterfs_client_files:
   - {path: "{{ __glusterfs_directory }}", state: directory, mode: "0755"}
-  - {path: "{{ __glusterfs_program }}", content: "{{ lookup('ansible.builtin.file', 'sutazai_volumes.py') }}", mode: "0755"}
+  - {path: "{{ __glusterfs_program }}", content: "#!/usr/bin/python3 -I\n{{ lookup('ansible.builtin.file', 'sutazai_volumes.py') }}", mode: "0755"}
   - {path: "{{ __glusterfs_directory }}/client.vol", content: "{{ lookup('sutazai.platform.template', 'client.vol.j2') }}"}
   - path: /etc/systemd/system/sutazai-volumes.service
     content: "{{ lookup('sutazai.platform.template', 'daemon.service.j2', template_vars={'daemon': 'client'}) }}"

@@ -1,4 +1,4 @@
-#!/bin/bash
+#!/usr/bin/env bash
 # Usage: start.sh FILE
 # Starts the containers in FILE, and deletes it. Each line has a name and a restart policy, or the word gateway.
 # Prints the containers that are not ready. They fail nothing, because they may have been broken before.
