@@ -22,11 +22,12 @@ from tests.paced import Paced
 
 ADDRESS = LAB.address(installed.VIP_INDEX)
 NAMESPACE = f"{LAB.name}-provider"
-# Like a provider's, it needs 15 s to notice a change, and tries no second host.
+# Like a provider's, it needs 10 to 15 s to notice a response, 13 to 18 s to notice silence, and tries no second host.
 SETTINGS = """defaults
     mode tcp
     retries 0
-    timeout connect 2s
+    timeout connect 1s
+    timeout check 1s
     timeout client 1m
     timeout server 1m
 listen platform
