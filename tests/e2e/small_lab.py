@@ -30,7 +30,7 @@ SETTLED = {
     "RabbitMQ": "ss -Hltn sport 5671 | grep .",
     "Redis": f"{REDIS} info replication | grep -E 'master_link_status:up|connected_slaves:2'",
     "the edge": "systemctl is-active haproxy && (! test -e /etc/envoy-gateway -o -e /etc/kong || curl -sf ADDRESS:8100/status/ready)",
-    "the containers": "docker service ls --format={{.Replicas}} | awk -F '[/ ]' '$1 != $2 {bad=1} END {exit bad || !NR}'",
+    "the containers": "docker service ls --format={{.Replicas}} | awk -F '[/ ]' '$1 != $2 && !/completed/ {bad=1} END {exit bad || !NR}'",
     "the volumes": "sutazai-volumes health",
 }
 
