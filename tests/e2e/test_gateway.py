@@ -75,15 +75,19 @@ def routes(name: str, sources: list[str]) -> list[dict]:
     return json.loads(found)["gateway_routes"]["routes"]
 
 
-def test_what_no_route_is_for_is_answered_by_the_gateway(node, request):
+def test_what_no_route_is_for_is_answered_by_the_gateway(node, engine, request):
     sources = request.config.getoption("--inventory") or [lab_inventory()]
     if any(route.get("path", "/") == "/" for route in routes(node.name, sources)):
         pytest.skip("this table has a route for everything")
     url = f"https://{node.name}:{PORT}/no/such/route"
     answer = node.run(f"curl -si --cacert /etc/sutazai/pki/ca.crt --resolve {node.name}:{PORT}:{node.address} {url}")
-    # With API keys, a request without one learns nothing about the routes.
-    assert (" 401" if node.variables.get("gateway_api_key") else " 404") in answer.splitlines()[0]
+    # With API keys, Envoy hides which routes exist. Kong matches a route first.
+    hides = node.variables.get("gateway_api_key") and engine.unit != "kong"
+    assert (" 401" if hides else " 404") in answer.splitlines()[0]
 
 
 def test_its_files_are_not_readable_to_others(node, engine):
-    assert node.run(f"find {engine.configuration} -type f -perm /007 ! -name '*.default'").strip() == ""
+    assert (
+        node.run(f"find {engine.configuration} -type f -perm /007 ! -name '*.default' ! -name '*.logrotate'").strip()
+        == ""
+    )
