@@ -363,7 +363,7 @@ NEVER = {
     "redis_copier": "lab only: `make migration-demo`",
     "victoriametrics": FULL_LAB,
     "grafana": NO_SERVER,
-    "kong": NO_SERVER,
+    "kong": "lab only, with your own package in `KONG_PACKAGE_URL`",
     "qdrant": NO_SERVER,
 }
 
