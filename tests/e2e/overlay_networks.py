@@ -21,11 +21,12 @@ ip link set to$n master provider up
 ip -n $n address add $address/24 dev eth0
 ip -n $n link set eth0 gso_max_segs 1 up
 ip -n $n link set lo up
-systemd-run -u docker-$n -p NetworkNamespacePath=/run/netns/$n -p Type=notify -p NotifyAccess=all unshare --uts sh -c "hostname $n; exec dockerd \
+systemd-run -u docker-$n -p Type=notify -p NotifyAccess=all nsenter --net=/run/netns/$n unshare --uts sh -c "hostname $n; exec dockerd \
     -H unix:///run/$n.sock --containerd /run/containerd/containerd.sock --containerd-namespace $n \
     --data-root /var/lib/$n --exec-root /run/$n --pidfile /run/$n.pid"
 echo "#!/bin/sh
-exec sudo nsenter --net=/run/netns/$n unshare --mount sh -c 'mount --bind /run/$n.sock /run/docker.sock; exec python3 \\"\\$@\\"' - \\"\\$@\\"" \
+exec sudo nsenter --net=/run/netns/$n unshare --mount --propagation slave \
+    sh -c 'mount --bind /run/$n.sock /run/docker.sock; exec python3 \\"\\$@\\"' - \\"\\$@\\"" \
     > /usr/bin/python3-$n
 chmod +x /usr/bin/python3-$n
 tar -C /usr/bin -c busybox | docker -H unix:///run/$n.sock import - 127.0.0.1:1/busybox

@@ -115,8 +115,7 @@ def unreachable(engine: Engine, addresses: Mapping[str, str], seconds: int) -> d
     containers = [one for one in engine.get("/containers/json") if one["Image"].startswith(IMAGE)]
     if not containers:
         raise TimeoutError("the test container has stopped")
-    process = engine.get(f"/containers/{containers[0]['Id']}/json")["State"]["Pid"]
-    with _icmp_socket(f"/proc/{process}/ns/net") as icmp:
+    with _icmp_socket(engine.get(f"/containers/{containers[0]['Id']}/json")["NetworkSettings"]["SandboxKey"]) as icmp:
         mtu = struct.unpack_from("16xi", fcntl.ioctl(icmp, SIOCGIFMTU, struct.pack("40s", b"eth0")))[0]
         silent = _silent(
             icmp, {(address, size) for address in addresses.values() for size in (SMALL_BYTES, mtu)}, seconds
