@@ -10,6 +10,7 @@ import subprocess
 import sys
 from collections.abc import Sequence
 
+from tests.tools.results import git
 from tests.tools.run import CHECKOUT, environment
 
 PYTHON = "3.11"  # Debian 12's
@@ -51,7 +52,7 @@ def install() -> None:
 
 
 def container() -> list[str]:
-    """The command that starts one, with the lab's image, network and packages."""
+    """Returns the command that starts a container with the lab's image, network and packages."""
     from lab import engine, image, mirror, network, nodes
     from lab.__main__ import exclusive
     from lab.console import Console
@@ -67,6 +68,8 @@ def container() -> list[str]:
         mirror.ensure(console, settings, node)
     name = settings.container("oldest-ansible")
     nodes.discard(console, name)
+    # A worktree's repository is outside the checkout.
+    (repository,) = git("rev-parse", "--path-format=absolute", "--git-common-dir")
     variables = {
         "PACKAGE_PROXY": mirror.package_proxy(settings),
         "PYTHONPATH": "/packages",
@@ -78,6 +81,7 @@ def container() -> list[str]:
         *("docker", "run", "--rm", "--name", name, *nodes.labels(settings, "oldest", "", node)),
         *("--network", settings.name, "--workdir", str(CHECKOUT)),
         *("--volume", f"{CHECKOUT}:{CHECKOUT}:ro", "--volume", f"{PACKAGES}:/packages:ro"),
+        *("--volume", f"{repository}:{repository}:ro"),
         *(argument for key, value in variables.items() for argument in ("--env", f"{key}={value}")),
         *("--entrypoint", "bash", node, "-c", RUN, "bash"),
     ]
