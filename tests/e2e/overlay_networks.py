@@ -35,11 +35,11 @@ A, B = (f"docker -H unix:///run/{name}.sock" for name in NODES)
 
 
 class Cloud(Guest):
-    def network(self, rule: str, interfaces: int = 1500, links: int = 1500) -> None:
+    def network(self, rule: str, mtu: int = 1500) -> None:
         self.shell(f"""
             echo 'table netdev provider; delete table netdev provider
                 table netdev provider {{ chain hosts {{ type filter hook ingress devices = {{ toa, tob }} priority 0; {rule}; }}; }}' | nft -f -
-            for n in a b; do ip -n $n link set eth0 mtu {interfaces}; ip link set to$n mtu {links}; done
+            for n in a b; do ip -n $n link set eth0 mtu {mtu}; ip link set to$n mtu {mtu}; done
         """)
 
     def deploy(self, fails: bool = False) -> str:
@@ -92,17 +92,21 @@ def cloud(tmp_path_factory):
 
 def test_the_deployment_stops_if_the_network_drops_esp(cloud):
     cloud.network("ip protocol esp drop")
-    assert "No packet passes through an overlay network to b. Allow ESP" in cloud.deploy(fails=True)
-    assert cloud.shell(f"{A} network ls -qf name=web -f name=test; {A} service ls -q; {B} images -q '*/*test'") == ""
+    output = cloud.deploy(fails=True)
+    assert "No packet passes through an overlay network to b. Allow ESP" in output, output[-3000:]
+    left = cloud.shell(f"{A} network ls; {A} service ls; {A} images; {B} images")
+    assert "overlay-test" not in left and "web_" not in left, left + output[-3000:]
 
 
 def test_the_deployment_stops_if_the_network_has_a_lower_mtu_than_the_interfaces(cloud):
-    cloud.network("counter", links=1450)
-    assert "to b, but full-size packets do not. Set application_network_mtu" in cloud.deploy(fails=True)
+    # TCP still works, as with a clamped segment size. Otherwise, Swarm could not even start the test's containers.
+    cloud.network("ip protocol esp ip length > 1450 drop")
+    output = cloud.deploy(fails=True)
+    assert "to b, but full-size packets do not. Set application_network_mtu" in output, output[-3000:]
 
 
 def test_a_large_response_crosses_a_network_with_a_low_mtu_that_drops_fragments(cloud):
-    cloud.network("ip frag-off & 0x3fff != 0 drop", interfaces=1450, links=1450)
+    cloud.network("ip frag-off & 0x3fff != 0 drop", mtu=1450)
     cloud.deploy()
     create = f"{A} service create -q --no-resolve-image --network web_default"
     server = "/busybox head -c 100000 /dev/urandom > /large; exec /busybox httpd -f -h /"
