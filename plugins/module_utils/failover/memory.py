@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import ctypes
 import os
 import subprocess
 import time
@@ -46,10 +47,12 @@ def group_of(control_group: str, mounted: Path = MOUNTED) -> Group:
 
 
 def use_up(group: Group, most: int, seconds: float) -> bool:
-    """Whether the kernel has ended a process of the group. At most `most` bytes are taken, and given back before this returns."""
+    """Fills the group's memory with at most `most` bytes, and frees them. Returns whether the kernel killed one of its processes."""
     before, until = group.ended(), time.monotonic() + seconds
     # What is written there is the group's memory, but no process': the one that writes stays the smallest, so that another is ended.
-    store = os.memfd_create("failover")
+    store = ctypes.CDLL(None, use_errno=True).memfd_create(b"failover", 0)  # some builds of Python lack os.memfd_create
+    if store < 0:
+        raise OSError(ctypes.get_errno(), "memfd_create failed")
     writer = subprocess.Popen(["sh", "-c", WRITE, "failover-memory", str(group.directory), str(most)], stdout=store)
     try:
         while time.monotonic() < until:
