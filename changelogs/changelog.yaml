@@ -36,6 +36,7 @@ releases:
         - Templates, links and ``driver_opts`` no longer let an application reach paths outside ``allow.host_paths`` or ``allow.controller_paths``.
         - Preflight warns about an application's secrets that Git would store in plain text.
       bugfixes:
+        - Applications with ``build`` deploy with ansible-core 2.22.
         - Scaling or rebalancing a Redis Cluster with few failure domains no longer lets two nodes take over from each other without end.
         - The playbooks ``drain_host`` and ``rolling_reboot`` first check the other load balancers, gateways, Fabio instances and registries. Without ``platform_vip``, they could stop the last load balancer.
         - After a former leader's host returns, ``redis.service.consul`` and ``postgresql-rw.service.consul`` no longer include it for up to 2 minutes.

@@ -18,7 +18,7 @@ class ActionModule(TransferAction):
     def apply(self, given: Mapping[str, Any]) -> dict[str, Any]:
         wanted, sources = self.builds(given)
         found = self.call(names=list(wanted))
-        held, down = found["held"], found["unreachable"]
+        held, down = found["held"], found["registry_errors"]
         uploads, pending = [], []
         for name, each in wanted.items():
             copies = list(held[name].values())

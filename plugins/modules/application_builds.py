@@ -138,7 +138,7 @@ def query(given: Mapping[str, Any]) -> dict[str, Any]:
                 held[name][host] = published(given, url, name)
         except OSError as error:
             unreachable.append(f"The registry on {host} does not respond at {url} ({error}).")
-    return {"held": held, "unreachable": unreachable}
+    return {"held": held, "registry_errors": unreachable}  # Ansible reserves the key unreachable
 
 
 def build_and_save(given: Mapping[str, Any]) -> str:
