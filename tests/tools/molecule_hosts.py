@@ -14,6 +14,7 @@ from pathlib import Path
 
 from lab import agent_image, builds, engine, furnished, image, keys, mirror, network, nodes, runtime, variables
 from lab.__main__ import exclusive
+from lab.command import output
 from lab.console import Console
 from lab.errors import LabError
 from lab.inventory import Host
@@ -107,6 +108,10 @@ def start_hosts(console: Console, settings: Settings, hosts: list[Host]) -> None
     nodes.ensure(console, settings, hosts, images)
     keys.write_known_hosts(settings, hosts)
     nodes.wait_for_ssh(console, settings, hosts)
+    for host in hosts:  # Debian 12's Docker must write the network settings of its containers
+        if (host.release or settings.release) == "bookworm" and nodes.ENGINE_GROUPS & set(host.groups):
+            remount = "mount --bind /proc/sys/net /proc/sys/net && mount -o remount,bind,rw /proc/sys/net"
+            output(["docker", "exec", settings.container(host.name), "sh", "-c", remount])
 
 
 def destroy(console: Console, settings: Settings, hosts: list[Host]) -> None:
