@@ -7,7 +7,7 @@ platforms:
     groups: [prepare_base, prepare_pki, prepare_consul, consul_servers, chroma, neo4j]
 provisioner:
   env:
-    MOLECULE_TESTS: ollama llama_server chroma neo4j
+    MOLECULE_TESTS: consul_service ollama llama_server chroma neo4j
   inventory:
     group_vars:
       ollama:

@@ -7,7 +7,7 @@ platforms:
     groups: [prepare_base, prepare_pki, prepare_consul, prepare_rabbitmq, monitoring, rabbitmq, logs, like_server]
 provisioner:
   env:
-    MOLECULE_TESTS: exporter prometheus alertmanager victoriametrics victorialogs log_shipper jaeger otel_collector
+    MOLECULE_TESTS: consul_service exporter prometheus alertmanager victoriametrics victorialogs log_shipper jaeger otel_collector
   inventory:
     group_vars:
       all:

@@ -30,6 +30,8 @@ provisioner:
             metrics:
               - {type: cpu, target: 70, scale_up_threshold: 80, scale_down_threshold: 30}
         celery_inference_backend: echo
+        # Debian 12's Swarm cannot apply this to a service; see docs/run/workers.md.
+        docker_extra_settings: "{{ {'no-new-privileges': true} if ansible_facts.distribution_major_version == '12' else {} }}"
         redis_mode: sentinel
         celery_redis_password: "{{ redis_application_password }}"
         celery_partitions: 2
