@@ -36,6 +36,7 @@ releases:
         - Templates, links and ``driver_opts`` no longer let an application reach paths outside ``allow.host_paths`` or ``allow.controller_paths``.
         - Preflight warns about an application's secrets that Git would store in plain text.
       bugfixes:
+        - A history row above 8 MiB keeps its consumer, model and token usage. With gRPC, a task that is too large for the queue gets ``RESOURCE_EXHAUSTED``.
         - Applications with ``build`` deploy with ansible-core 2.22.
         - Scaling or rebalancing a Redis Cluster with few failure domains no longer lets two nodes take over from each other without end.
         - The playbooks ``drain_host`` and ``rolling_reboot`` first check the other load balancers, gateways, Fabio instances and registries. Without ``platform_vip``, they could stop the last load balancer.

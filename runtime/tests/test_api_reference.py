@@ -66,6 +66,7 @@ def test_the_grpc_methods_and_status_codes_are_listed():
     methods = [method.name for method in tasks_pb2.DESCRIPTOR.services_by_name["Tasks"].methods]
     rows = [f"| `{name}` |" for name in methods] + [f"| `{code.name}` | {http} |" for http, code in CODES.items()]
     assert [row for row in rows if row not in PAGE] == []
+    assert len(re.findall(r"^\| `[A-Z_]+` \| \d+ \|$", PAGE, re.MULTILINE)) == len(CODES)
 
 
 def test_every_openapi_operation_has_a_description():

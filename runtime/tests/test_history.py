@@ -47,7 +47,9 @@ def test_nobody_gets_the_answer_to_another_ones_request():
 def test_an_answer_that_no_message_can_hold_is_named(monkeypatch):
     monkeypatch.setattr(rows, "LARGEST_ROW", 300)
     long = TASK.model_copy(update={"prompt": "x" * 300})
-    data = json.loads(rows.row_of(ID, long, answered(EchoBackend(), long)))["data"]
+    counted = {"consumer": "billing", "model": "assistant", "usage": {"total_tokens": 7}}
+    data = json.loads(rows.row_of(ID, long, answered(EchoBackend(), long) | counted))["data"]
+    assert counted.items() <= data["answer"].items()
     assert data["answer"]["status"] == "done" and data["answer"]["too_large"] > 600 and "prompt" not in data
 
 

@@ -126,14 +126,14 @@ def problems(applications: Sequence[Application]) -> list[str]:
 
 
 def _connection_limits(applications: Sequence[Application], total: int) -> dict[str, int]:
-    """Applications without a limit of their own share the remaining connections equally."""
+    """Returns each application's connection limit. Those without their own share the remaining connections equally."""
     limits = {application["name"]: _settings(application).get("max_connections", 0) for application in applications}
     sharing, reserved = list(limits.values()).count(0), sum(limits.values())
     if reserved + sharing > total:
         raise ValueError(
             f"The applications need at least {reserved + sharing} PostgreSQL connections, but "
             f"application_postgresql_max_connections is {total}. Lower postgresql.max_connections of an application, "
-            "or raise platform_postgresql_max_connections and run sutazai.platform.site."
+            "or raise that limit, by default half of platform_postgresql_max_connections, and run sutazai.platform.site."
         )
     return {name: limit or (total - reserved) // sharing for name, limit in limits.items()}
 

@@ -1,4 +1,4 @@
-"""The audit line: one JSON object on stdout for each request. docs/operate/changes.md#read-the-audit-log describes the fields."""
+"""The audit line: one JSON object on stdout for each request. docs/lookup/audit-log.md describes the fields."""
 
 from __future__ import annotations
 

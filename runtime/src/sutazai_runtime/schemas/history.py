@@ -42,9 +42,10 @@ def _text(value: Mapping[str, Any]) -> str:
 
 
 def row_of(task_id: str, request: TaskRequest, answer: Mapping[str, Any], traceparent: str = "") -> str | None:
-    """None if the answer is to another request, which had the id first: it may be another tenant's. And none for an id that is no UUID.
+    """Returns a task's history row as JSON. A row that is too large keeps only its status and what accounting needs.
 
-    The trace is for who writes the row, and isn't in the table.
+    Returns None if the ID is no UUID, or if the result belongs to an earlier request with that ID, maybe another tenant's.
+    Only the history writer uses the trace.
     """
     try:
         known_by = str(uuid.UUID(task_id))
@@ -65,7 +66,8 @@ def row_of(task_id: str, request: TaskRequest, answer: Mapping[str, Any], tracep
     )
     if len(text) <= LARGEST_ROW:
         return text
-    kept = {key: answer[key] for key in ("status", "backend", "answered_at", "request") if key in answer}
+    small = ("status", "backend", "answered_at", "request", "consumer", "model", "usage")
+    kept = {key: answer[key] for key in small if key in answer}
     return _text({**row, "data": {"agent_id": request.agent_id, "answer": {**kept, "too_large": len(text)}}})
 
 
