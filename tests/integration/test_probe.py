@@ -48,12 +48,14 @@ def edge(tmp_path_factory):
         ({**COMPANY, "url": "https://agents.example.com"}, "revoked", False, ["Bearer revoked"]),
         ({**COMPANY, "url": "https://agents.example.com"}, "", True, [None]),
         ({**COMPANY, "url": "https://another.example.com"}, KEY, False, []),
+        ({**COMPANY, "name": "agents.example.com"}, KEY, True, [f"Bearer {KEY}"]),
+        ({**COMPANY, "name": "another.example.com"}, KEY, False, []),
         (COMPANY, KEY, True, [None]),
         ({}, KEY, False, []),
     ],
 )
 def test_the_key_goes_only_to_a_verified_server(edge, tmp_path, settings, key, succeeds, sent):
-    found = {"port": edge.server_port, "certificate": "", "url": "", "address": "127.0.0.1", **settings}
+    found = {"port": edge.server_port, "certificate": "", "url": "", "name": "", "address": "127.0.0.1", **settings}
     role = Role(
         "prometheus",
         {"__prometheus_edge": found},

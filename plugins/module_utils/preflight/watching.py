@@ -96,12 +96,14 @@ def probe_key(inventory: Inventory) -> list[Problem]:
 
 
 def probe_name(inventory: Inventory) -> list[Problem]:
+    """Returns a warning if no setting has the name of the load balancers' own certificate."""
     host, balancer = (next(iter(inventory.members(group)), None) for group in ("monitoring", "load_balancers"))
     if not host or not balancer or "haproxy_tls_cert_file" not in given_certificates(balancer):
         return []
     if (
         "haproxy_tls_cert_file" not in balancer.raw
         or balancer.get("platform_edge_url")
+        or balancer.get("platform_edge_address")
         or "prometheus_probe_server_name" in host.raw
     ):
         return []

@@ -113,7 +113,7 @@ argument_specs:
       prometheus_probe_server_name:
         description: >-
           Name that the load balancers' certificate must have. If empty, it must have the probed address. With C(haproxy_tls_cert_file), the default
-          is the name in C(platform_edge_url).
+          is the name in C(platform_edge_url), or else C(platform_edge_address).
         type: str
         default: "{{ __prometheus_edge_name if __prometheus_edge_has_own_certificate else '' }}"
       prometheus_extra_rules:

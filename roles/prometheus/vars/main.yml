@@ -134,10 +134,10 @@ __prometheus_jobs:
 __prometheus_probe_port: 9115
 __prometheus_balancers: "{{ groups['load_balancers'] | default([]) }}"
 __prometheus_edge: >-
-  {{ dict(['port', 'certificate', 'url', 'address'] | zip(query('sutazai.platform.host_variable', 'haproxy_port', 'haproxy_tls_cert_file',
-     'platform_edge_url', 'platform_vip', host=__prometheus_balancers | first | default(''), default=''))) }}
+  {{ dict(['port', 'certificate', 'url', 'name', 'address'] | zip(query('sutazai.platform.host_variable', 'haproxy_port', 'haproxy_tls_cert_file',
+     'platform_edge_url', 'platform_edge_address', 'platform_vip', host=__prometheus_balancers | first | default(''), default=''))) }}
 __prometheus_edge_has_own_certificate: "{{ __prometheus_edge.certificate not in ['', prometheus_tls_cert_file] }}"
-__prometheus_edge_name: "{{ __prometheus_edge.url | default('', true) | urlsplit('hostname') | default('', true) }}"
+__prometheus_edge_name: "{{ __prometheus_edge.url | default('', true) | urlsplit('hostname') or __prometheus_edge.name | default('', true) }}"
 __prometheus_edge_urls: >-
   {{ ([__prometheus_edge.address] if __prometheus_edge.address else __prometheus_balancers | map('extract', hostvars, 'platform_address'))
      | map('regex_replace', '^(.+)$', 'https://\1:' ~ __prometheus_edge.port | default(443, true) ~ '/v1/models') | list }}

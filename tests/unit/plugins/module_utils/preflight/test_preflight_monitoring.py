@@ -39,9 +39,12 @@ def test_the_probes_key_must_belong_to_a_consumer(key, keys, expected):
     assert kinds(watching.probe_key(inventory)) == expected
 
 
-@pytest.mark.parametrize(("url", "expected"), [("", ["warning"]), ("https://agents.example.com", [])])
-def test_a_companys_certificate_needs_its_name(url, expected):
-    edge = {"haproxy_tls_cert_file": "/etc/ssl/edge.pem", "platform_edge_url": url}
+@pytest.mark.parametrize(
+    ("url", "address", "expected"),
+    [("", "", ["warning"]), ("https://a.example.com", "", []), ("", "a.example.com", [])],
+)
+def test_a_companys_certificate_needs_its_name(url, address, expected):
+    edge = {"haproxy_tls_cert_file": "/etc/ssl/edge.pem", "platform_edge_url": url, "platform_edge_address": address}
     assert kinds(watching.probe_name(platform(monitoring={}, load_balancers=edge))) == expected
 
 
