@@ -345,23 +345,16 @@ EVERY_RUN = frozenset(
         *("application_redis", "application_backups", "edge_fence", "glusterfs", "log_shipper", "victorialogs"),
     }
 )
-FULL_LAB = "lab only: `make lab SIZE=full`"
 NO_SERVER = (
     "**never run with the real server in CI or the lab**; only the generated configuration and the tasks are tested"
 )
 #: Roles that CI doesn't apply, and where they are tested.
 NEVER = {
-    "chroma": FULL_LAB,
-    "envoy": "lab only: `make molecule`",
-    "llama_server": "lab only: `make gate`",
-    "failover": "lab only: `make gate`",
-    "flower": "lab only: `make molecule`",
-    "jaeger": FULL_LAB,
-    "neo4j": FULL_LAB,
-    "offsite": "lab only: `make gate`",
-    "otel_collector": FULL_LAB,
-    "redis_copier": "lab only: `make migration-demo`",
-    "victoriametrics": FULL_LAB,
+    **dict.fromkeys(
+        ("chroma", "envoy", "flower", "jaeger", "neo4j", "otel_collector", "redis_copier", "victoriametrics"),
+        "lab only: `make molecule`",
+    ),
+    **dict.fromkeys(("failover", "llama_server", "offsite"), "lab only: `make gate`"),
     "grafana": NO_SERVER,
     "kong": "lab only, with your own package in `KONG_PACKAGE_URL`",
     "qdrant": NO_SERVER,
@@ -401,6 +394,7 @@ def chosen(names: str) -> dict[str, Suite]:
 
 
 def role_rows() -> list[str]:
-    rows = [("CI, every run", sorted(EVERY_RUN))]
-    rows += [(reason, [role for role in NEVER if NEVER[role] == reason]) for reason in dict.fromkeys(NEVER.values())]
+    """Returns the support matrix's rows about where each role is applied."""
+    rows = [(reason, [role for role in NEVER if NEVER[role] == reason]) for reason in dict.fromkeys(NEVER.values())]
+    rows += [("CI, every run", ["all others"])]
     return [f"| {', '.join(roles)} | {when} |" for when, roles in rows]
