@@ -133,7 +133,7 @@ def _connection_limits(applications: Sequence[Application], total: int) -> dict[
         raise ValueError(
             f"The applications need at least {reserved + sharing} PostgreSQL connections, but "
             f"application_postgresql_max_connections is {total}. Lower postgresql.max_connections of an application, "
-            "or raise that limit, by default half of platform_postgresql_max_connections, and run sutazai.platform.site."
+            "or raise that total, by default half of platform_postgresql_max_connections, and run sutazai.platform.site."
         )
     return {name: limit or (total - reserved) // sharing for name, limit in limits.items()}
 
