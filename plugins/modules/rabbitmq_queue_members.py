@@ -42,8 +42,8 @@ options:
     default: 3
   accept_loss:
     description: >-
-      Whether to proceed even if classic queues or streams exist only on O(leaving_nodes). Their messages are lost when
-      the nodes are removed.
+      Whether to proceed even if O(leaving_nodes) have a stream's replica or a classic queue's only copy. Messages that
+      exist only there are lost when the nodes are removed.
     type: bool
     default: false
   catch_up_timeout_seconds:

@@ -23,7 +23,7 @@ argument_specs:
         type: str
         default: "{{ kong_package_url | basename }}"
       kong_package_sha256:
-        description: SHA-256 checksum of the package. The role knows only the checksum of the default package.
+        description: SHA-256 checksum of the package. The role knows those of the publisher's 3.9.3 and 3.9.5 for amd64.
         type: str
         default: "{{ __kong_checksums[kong_package_file] | default('') }}"
       kong_routes:

@@ -681,7 +681,7 @@ argument_specs:
       rabbitmq_mirrored_queues: *rabbitmq_mirrored_queues
       rabbitmq_health_timeout_seconds: *rabbitmq_health_timeout_seconds
       rabbitmq_scale_in_accept_loss:
-        description: Whether to remove nodes even if classic queues or streams exist only on these nodes. Their messages are lost.
+        description: Whether to remove nodes that have a stream's replica or a classic queue's only copy. Messages that exist only there are lost.
         type: bool
         default: false
   retire:
