@@ -15,9 +15,8 @@ import pytest
 from ansible_collections.sutazai.platform.plugins.module_utils.failover.edge import Client, RequestFailed
 
 from lab import installed
-from tests.e2e.ledger import Edge, eventually
+from tests.e2e.ledger import Edge
 from tests.e2e.small_lab import HOSTS, LAB, address_of, killed, on_host, play, secrets, wait_until_settled
-from tests.e2e.test_gateway import ENGINES, status
 from tests.paced import Paced
 
 ADDRESS = LAB.address(installed.VIP_INDEX)
@@ -78,27 +77,6 @@ def test_a_rolling_restart_fails_no_request(balancer):
         play("rolling_restart.yml", "-e", "rolling_restart_component=load_balancers")
         paced.wait_for(9)
     print(f"{len(paced.acknowledged)} requests, {len(paced.errors)} failed")
-    assert paced.errors == []
-
-
-@pytest.mark.hosts("gateways")
-@pytest.mark.parametrize("action", ["kill --signal=KILL", "restart"])
-def test_no_request_fails_twice_while_a_gateway_is_down(balancer, node, action):
-    retried = []
-
-    def submit(client, number):
-        try:
-            client.submit(number)
-        except RequestFailed:
-            retried.append(number)
-            client.submit(number)
-
-    with requests(submit, 30) as paced:
-        paced.wait_for(20)
-        node.run(f"systemctl {action} {ENGINES[node.variables['gateway_engine']].unit}")
-        eventually(lambda: status(node, "/status/ready") == "200", "the gateway")
-        paced.wait_for(40)
-    print(f"\n{node.name}, {action}: {len(paced.acknowledged)} requests, {len(retried)} retried")
     assert paced.errors == []
 
 

@@ -88,6 +88,7 @@ def topology_faults() -> list[Step]:
     grown = {"LAB_MORE_HOSTS": f"{TOPOLOGY['LAB_MORE_HOSTS']},tests/e2e/grown.yml"}
     return with_environment(
         TOPOLOGY,
+        pytest("each gateway is killed and restarted", "-s", "tests/e2e/gateway_faults.py", show=True),
         play("a killed leader loses nothing", *failover, "@tests/e2e/failover.yml"),
         pytest("Redis and RabbitMQ are restored", "tests/e2e/restore.py"),
         play("PostgreSQL is restored", *TOPOLOGY_INVENTORY, "tests/e2e/restore_postgresql.yml"),
@@ -213,8 +214,8 @@ SUITES = {
         lambda: named_files("power_faults"),
     ),
     "cloud": Suite(
-        "Three hosts behind a provider's load balancer: a rolling restart, killed gateways and killed hosts",
-        (*roles("haproxy", "kong", part="tasks"), "playbooks/smoke_test.yml", *e2e("external_address")),
+        "Three hosts behind a provider's load balancer: a rolling restart and killed hosts",
+        (*roles("haproxy", part="tasks"), "playbooks/smoke_test.yml", *e2e("external_address")),
         [REMOVE_LAB, *with_environment({"LAB_LOAD_BALANCER": "1"}, *THREE_HOSTS[1:])],
         lambda: named_files("external_address"),
         (*dependencies.LAB, "haproxy"),
@@ -230,15 +231,20 @@ SUITES = {
         ),
     ),
     "topology": Suite(
-        "19 hosts: three Consul servers, quorum and mirrored queues, six Redis nodes, replicated PostgreSQL and a gateway pair",
+        "22 hosts: three Consul servers, quorum and mirrored queues, six Redis nodes, replicated PostgreSQL, a gateway pair and agents",
         (*CLUSTERS, "inventories/lab", *e2e("topology"), stages.WITH_ITS_BROKER, stages.STOPS_MEMBERS),
         SEPARATE_HOSTS,
         topology,
         (*dependencies.LAB, "chromium"),
     ),
     "topology-faults": Suite(
-        "The same 19 hosts: killed leaders, restores, reboots and the scaling of Redis",
-        (*roles("redis", "failover", part="tasks"), *SCALING, "playbooks/*restore*", *e2e("restore", "reboot")),
+        "The same 22 hosts: killed gateways and leaders, restores, reboots and the scaling of Redis",
+        (
+            *roles("redis", "failover", "kong", part="tasks"),
+            *SCALING,
+            "playbooks/*restore*",
+            *e2e("restore", "reboot", "gateway_faults"),
+        ),
         SEPARATE_HOSTS,
         topology_faults,
     ),
