@@ -71,12 +71,14 @@ def play(name: str, *arguments: str, needs: Sequence[str] = ()) -> Step:
 
 
 def topology() -> list[Step]:
+    every_test = ("tests/e2e", "--inventory=.lab/inventory", *stages.extra())
     return with_environment(
         TOPOLOGY,
         stages.SECOND_RUN,
         Step("check mode on the installed lab", [*TOOL, "check"]),
         Step("an upgrade changes nothing", [*TOOL, "upgrade"]),
-        pytest("the lab from end to end", "-n", "3", "tests/e2e", "--inventory=.lab/inventory", *stages.extra()),
+        pytest("the lab from end to end", "-n", "3", "-m", "not disruptive", *every_test),
+        pytest("tests that stop a service", "-m", "disruptive", *every_test),
         pytest("quorum and mirrored queues", stages.WITH_ITS_BROKER, environment=servers("full")),
         Step("status", [*LAB, "status"], show=True),
         pytest("a missing member is named", stages.STOPS_MEMBERS),

@@ -3,6 +3,7 @@
 import os
 import re
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -141,6 +142,13 @@ def test_every_test_file_runs_in_make_test_in_ci_or_in_a_suite():
             if not any(names & command and (marker == "lab" or marker in command) for command in commands)
         ]
     assert omitted == []
+
+
+def test_the_end_to_end_folder_is_collected_without_the_gate():
+    """The test files are left out, because collecting them reads a lab's inventory."""
+    command = [sys.executable, "-m", "pytest", "--collect-only", "--ignore-glob=*/test_*.py", "tests/e2e"]
+    done = subprocess.run(command, cwd=CHECKOUT, env=os.environ, capture_output=True, text=True, check=False)
+    assert done.returncode == pytest.ExitCode.NO_TESTS_COLLECTED, done.stdout
 
 
 def test_every_entry_of_the_table_names_a_test():
