@@ -16,6 +16,7 @@ releases:
         - Preflight names the ports and protocols that the network blocks between the hosts.
         - Applications' networks take their MTU from the hosts, and a full-size packet must pass through an overlay before the first application.
         - Kong installs on Debian 13. It passes large response headers, WebDAV's methods, slow WebSockets and unchanged query strings.
+        - Kong's access log is now JSON, like Envoy's, so a request's ``X-Trace-Id`` finds its line.
         - The target ``make gate`` follows one platform from the last release to a rebuild. It replaces most suites on hosts, and the benchmarks ``failover`` and ``alerting``.
         - The make targets need Python 3.15 and use ansible-core 2.22. The collection still supports 2.19, which ``make oldest`` tests.
         - The runtime's libraries are updated. The API server now rejects an HTTP/1.1 request without exactly one ``Host`` header.

@@ -15,7 +15,7 @@ import pytest
 
 from tests.e2e.conftest import CHECKOUT
 from tests.e2e.ledger import eventually
-from tests.e2e.small_lab import clients, wait_until_healthy
+from tests.e2e.small_lab import GATEWAY_UNIT, clients, wait_until_healthy
 
 UNIT = "sutazai-slow-model"
 #: The slow model's speed, the number of tokens, and whether the response is a stream.
@@ -24,7 +24,7 @@ REQUESTS = {
     "a stream of 15 minutes": ("token_seconds=1", 900, True),
     "10 minutes without streaming": ("token_seconds=1", 600, False),
 }
-RESTARTED_UNITS = "celery-worker@inference fabio envoy-gateway sutazai-guard-ollama"
+RESTARTED_UNITS = f"celery-worker@inference fabio {GATEWAY_UNIT} sutazai-guard-ollama"
 
 
 @contextlib.contextmanager

@@ -22,6 +22,7 @@ from tests.e2e.ledger import Edge, Ledger, eventually
 
 LAB = dataclasses.replace(settings.load(CHECKOUT), size="small")
 HOSTS = list(installed.HOSTS["small"])
+GATEWAY_UNIT = "kong" if LAB.kong_package else "envoy-gateway"
 IMAGE = "registry.service.consul:5000/{{ lookup('sutazai.platform.agent_image') }}"
 REDIS = "set -a; . /etc/redis/admin.env; redis-cli --no-auth-warning --user admin -s /run/redis/redis-server.sock"
 SETTLED = {

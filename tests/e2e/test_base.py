@@ -32,6 +32,7 @@ EXPOSED = {
     # For clients, gateways, Prometheus and its own members; and in front of the collector, Jaeger, model servers, the agents' memory and logs.
     "haproxy": {80, 443, 8404, 10000, 4318, 16686, 11435, 8020, 9428},
     "envoy-gateway": {8100, 8443},
+    "nginx": {8100, 8443},  # Kong
     "fabio": {9998, 9999},
     "sutazai-autosca": {9107},
     "glusterfsd": {24011},

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import json
 import subprocess
+import uuid
 from dataclasses import dataclass
 
 import pytest
 
 from tests.e2e.conftest import lab_inventory
+from tests.e2e.ledger import eventually
 from tests.tools.run import CHECKOUT
 
 pytestmark = [pytest.mark.hosts("gateways"), pytest.mark.unit("kong", "envoy-gateway")]
@@ -62,10 +64,15 @@ def test_load_balancers_see_that_it_is_ready_and_no_administration(node):
     assert status(node, "/services") == "404"  # Kong's
 
 
-def test_a_request_gets_an_id_and_an_answer_by_the_gateway(node):
-    url = f"https://{node.name}:{PORT}/no/such/route"
-    answer = node.run(f"curl -si --cacert /etc/sutazai/pki/ca.crt --resolve {node.name}:{PORT}:{node.address} {url}")
-    assert "x-request-id" in answer.lower()
+def test_a_request_gets_an_id_and_its_log_line_has_the_trace_id(node, engine):
+    trace_id = uuid.uuid4().hex
+    curl = f"curl -s -o /dev/null --cacert /etc/sutazai/pki/ca.crt --resolve {node.name}:{PORT}:{node.address}"
+    options = f"-H 'traceparent: 00-{trace_id}-{trace_id[:16]}-01' -w '%header{{x-request-id}}'"
+    request_id = node.run(f"{curl} {options} https://{node.name}:{PORT}/no/such/route")
+    search = f"journalctl --unit={engine.unit} --since=-2min --output=cat | grep {trace_id}"
+    eventually(lambda: node.run(search, check=False), "the log line", 60)
+    line = json.loads(node.run(search))
+    assert request_id and (line["request_id"], line["method"], line["path"]) == (request_id, "GET", "/no/such/route")
 
 
 def routes(name: str, sources: list[str]) -> list[dict]:

@@ -10,6 +10,7 @@ import pytest
 from tests.e2e.ledger import eventually
 from tests.e2e.logs import search
 from tests.e2e.test_applications import containers
+from tests.e2e.test_gateway import ENGINES
 
 pytestmark = pytest.mark.unit("sutazai-log-shipper")
 SECONDS = 120
@@ -50,7 +51,7 @@ def test_rabbitmqs_log_file_is_collected(node, stores):
 
 
 @pytest.mark.hosts("load_balancers")
-def test_a_request_id_finds_the_lines_of_the_load_balancer_and_the_agent(member, stores):
+def test_a_request_id_finds_the_lines_of_the_load_balancer_and_the_agent(member, platform, stores):
     url = f"https://{member.variables['platform_vip']}/v1/tasks/{uuid.uuid4()}?tenant_id=1"
     key = json.dumps(f"Authorization: Bearer {member.variables['gateway_api_key']}")
     command = f"curl -sS -K - --cacert /etc/sutazai/pki/ca.crt -o /dev/null -w '%header{{x-trace-id}}' '{url}'"
@@ -59,7 +60,8 @@ def test_a_request_id_finds_the_lines_of_the_load_balancer_and_the_agent(member,
     lines = arrived(stores[-1], f"{accepted} {audit}", 2)
     assert {line.get("service") or line["unit"] for line in lines} == {"haproxy.service", "ai-agent"}
     assert [line["status"] for line in arrived(stores[-1], f"{rejected} audit | unpack_json")] == ["401"]
-    gateway = arrived(stores[-1], f"{accepted} unit:=envoy-gateway.service | unpack_json")
+    engine = ENGINES[platform.group("gateways")[0].variables["gateway_engine"]]
+    gateway = arrived(stores[-1], f"{accepted} unit:={engine.unit}.service | unpack_json")
     assert {line["method"] for line in gateway} == {"GET"}
 
 

@@ -15,6 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 from tests.e2e import short_certificates
 from tests.e2e.ledger import eventually
 from tests.e2e.small_lab import (
+    GATEWAY_UNIT,
     LAB,
     clients,
     docker,
@@ -179,7 +180,7 @@ def test_growth_to_five_hosts_fails_no_request(platform):
     assert ledger.failed == []
     wait_until_healthy()
     for name in NEW_HOSTS:
-        units = "consul redis-server haproxy envoy-gateway fabio docker ollama celery-worker@inference"
+        units = f"consul redis-server haproxy {GATEWAY_UNIT} fabio docker ollama celery-worker@inference"
         command = ["docker", "exec", LAB.container(name), "systemctl", "is-active", *units.split()]
         assert set(subprocess.run(command, capture_output=True, text=True, check=False).stdout.split()) == {"active"}
 

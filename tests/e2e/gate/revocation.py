@@ -8,6 +8,7 @@ from tests.e2e.gate.life import BUNDLE
 from tests.e2e.gate.team import replace_key, status, statuses
 from tests.e2e.ledger import Edge, eventually
 from tests.e2e.small_lab import (
+    GATEWAY_UNIT,
     HOSTS,
     address_of,
     docker,
@@ -34,7 +35,7 @@ def never_accepted(host, key):
 
 
 def wait_for_the_fence(host):
-    state = "systemctl show -P SubState haproxy envoy-gateway"
+    state = f"systemctl show -P SubState haproxy {GATEWAY_UNIT}"
     eventually(lambda: on_host(host, state).split() == ["start-pre"] * 2, "the fence")
     eventually(lambda: ":8300" in on_host(host, "curl -s 127.0.0.1:8500/v1/status/leader"), "Consul")
 
