@@ -28,7 +28,7 @@
 - {step: "^(e2e|requests|components): ", tests: test_request, reason: no tracing in this inventory}
 - {step: "^(e2e|components|topology): ", tests: "test_failover::", reason: has not been run here}
 
-# The 19 hosts have only the four clusters and the gateways, and Redis in cluster mode.
-- step: "^topology: the lab from end to end"
-  tests: '\.test_(?!(base|pki|consul|rabbitmq|redis|patroni|pgbouncer|pgbackrest|clients|gateway)::)'
+# The 22 hosts have only the four clusters, the request path and the agents, and Redis in cluster mode.
+- step: "^topology: (the lab from end to end|tests that stop a service)"
+  tests: '\.test_(?!(base|pki|consul|rabbitmq|redis|patroni|pgbouncer|pgbackrest|clients|gateway|agent|celery|fabio|swarm)::)'
   reason: got empty parameter set|in this inventory
