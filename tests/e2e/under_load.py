@@ -23,15 +23,23 @@ from tests.e2e.small_lab import (
     killed,
     leader,
     make_hosts,
+    on_host,
     play,
     secrets,
     wait_until_healthy,
 )
 from tests.e2e.test_applications import containers
 
-NEW_HOSTS = {"node-4": 104, "node-5": 105}
-# Two quorums, the edge, and capacity.
-GROWING_GROUPS = ("consul_servers", "redis", "load_balancers", "gateways", "fabio", "agents", "ollama")
+#: A unit that each growing group runs.
+UNITS = {
+    "consul_servers": "consul",
+    "redis": "redis-server",
+    "load_balancers": "haproxy",
+    "gateways": GATEWAY_UNIT,
+    "fabio": "fabio",
+    "agents": "docker celery-worker@inference",
+    "ollama": "ollama",
+}
 
 
 def test_a_rolling_restart_of_redis_fails_no_request(platform):
@@ -111,12 +119,21 @@ def edited_hosts():
     make_hosts()
 
 
-def add_hosts(indexes: dict[str, int], groups: tuple[str, ...]) -> None:
+def scale_out(platform, groups_of: dict[str, list[str]]) -> None:
+    """Adds the hosts to their groups and runs `scale`, during which no request may fail."""
     with edited_hosts() as everything:
-        for name, index in indexes.items():
-            everything["hosts"][name] = {"platform_address": LAB.address(index)}
+        for name, groups in groups_of.items():
+            everything["hosts"][name] = {"platform_address": LAB.address(100 + int(name.removeprefix("node-")))}
             for group in groups:
                 everything["children"][group]["hosts"][name] = None
+    with clients(timeout_seconds=60, memory=platform.has_memory) as ledger:
+        ledger.wait_for_service()
+        play("scale.yml")
+        ledger.wait_for_service()
+    print(f"\nscaling out to {', '.join(groups_of)}: {ledger.figures()}")
+    assert (ledger.losses(), ledger.failed) == ({}, [])
+    for name, groups in groups_of.items():
+        assert set(on_host(name, f"systemctl is-active {' '.join(map(UNITS.get, groups))}").split()) == {"active"}
 
 
 #: Each command succeeds while its host has that part of the access to the applications' data.
@@ -143,8 +160,7 @@ def test_a_removed_node_loses_its_access_to_the_applications(platform):
 
     name, text = "node-6", uuid.uuid4().hex
     application_data(platform, text)
-    add_hosts({name: 106}, ("agents",))
-    play("scale.yml")
+    scale_out(platform, {name: ["agents"]})
     assert access() == list(APPLICATION_ACCESS)
     with edited_hosts() as everything:
         everything["children"]["agents_removed"] = {
@@ -170,19 +186,10 @@ def test_a_removed_node_loses_its_access_to_the_applications(platform):
 
 
 def test_growth_to_five_hosts_fails_no_request(platform):
-    add_hosts(NEW_HOSTS, GROWING_GROUPS)
-    with clients(timeout_seconds=60, memory=platform.has_memory) as ledger:
-        ledger.wait_for_service()
-        play("scale.yml")
-        ledger.wait_for_service()
-    print(f"\ngrowth to five hosts: {ledger.figures()}")
-    assert ledger.losses() == {}
-    assert ledger.failed == []
+    """The new hosts divide the edge and the models, because the health checks of five full hosts can saturate two cores."""
+    quorums, edge = ["consul_servers", "redis"], ["load_balancers", "gateways", "fabio"]
+    scale_out(platform, {"node-4": [*quorums, *edge], "node-5": [*quorums, "ollama"]})
     wait_until_healthy()
-    for name in NEW_HOSTS:
-        units = f"consul redis-server haproxy {GATEWAY_UNIT} fabio docker ollama celery-worker@inference"
-        command = ["docker", "exec", LAB.container(name), "systemctl", "is-active", *units.split()]
-        assert set(subprocess.run(command, capture_output=True, text=True, check=False).stdout.split()) == {"active"}
 
 
 def test_the_other_hosts_take_over_from_the_primary(platform):

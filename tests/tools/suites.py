@@ -204,10 +204,10 @@ SUITES = {
         (*dependencies.LAB, "restic", "seaweedfs"),
     ),
     "growth": Suite(
-        "Three hosts under load: scaling out to five hosts, and the removal of a node with applications",
+        "Three hosts under load: a node with applications joins and leaves; then two quorums, the edge and the models grow",
         (*SCALING, *e2e("under_load")),
         THREE_HOSTS,
-        lambda: [under_load("growth to five hosts", "growth"), under_load("a node is removed", "removed_node")],
+        lambda: [under_load("a node joins and leaves", "removed_node"), under_load("growth to five hosts", "growth")],
     ),
     "power": Suite(
         "Three hosts: `failover_test` with a full disk, a stopped failure domain, and all hosts off",
