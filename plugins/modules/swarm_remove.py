@@ -92,6 +92,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine impo
     EngineUnreachable,
     update_spec,
 )
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.rollout import read_patiently
 
 
 class CannotLeave(Exception):
@@ -143,7 +144,7 @@ class Removal:
 
     def wait(self, node: model.Node, ready: Any, otherwise: str) -> None:
         deadline = time.monotonic() + self.wait_seconds
-        while not ready(self.node(node.id)):
+        while not ready(read_patiently(self.node, node.id)):
             if time.monotonic() >= deadline:
                 raise CannotLeave(f"After {self.wait_seconds} s, {node.hostname} {otherwise}.")
             time.sleep(0.5)

@@ -576,6 +576,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine impo
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.managed import Cluster, Service, ServiceError
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.options import SERVICE_ARGUMENTS
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.rollout import read_patiently
 
 ARGUMENTS = {
     **CONNECTION_ARGUMENTS,
@@ -604,7 +605,8 @@ def deploy(module: RedactingModule, cluster: Cluster, result: dict[str, Any]) ->
     result["id"] = current["ID"]
     deadline = time.monotonic() + seconds
     while True:
-        current, tasks = engine.get(f"/services/{current['ID']}"), tasks_of(engine, current["ID"])
+        current = read_patiently(engine.get, f"/services/{current['ID']}")
+        tasks = read_patiently(tasks_of, engine, current["ID"])
         state = service.check(current, tasks)
         result.update(running=service.progress.running, changed=service.changed)
         if state == "done":

@@ -101,6 +101,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine impo
     resize,
     tasks_of,
 )
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.rollout import read_patiently
 
 
 class NotSpread(Exception):
@@ -135,10 +136,10 @@ class Spread:
     def wait(self, key: str, replicas: int) -> None:
         deadline = time.monotonic() + self.given["wait_seconds"]
         while True:
-            tasks, nodes = tasks_of(self.engine, key), self.engine.get("/nodes")
+            tasks, nodes = read_patiently(tasks_of, self.engine, key), read_patiently(self.engine.get, "/nodes")
             alive = [node["ID"] for node in nodes if (node.get("Status") or {}).get("State") == "ready"]
             run, end = len(model.running(tasks)), model.ending(tasks, alive)
-            state = (self.engine.get(f"/services/{key}").get("UpdateStatus") or {}).get("State") or ""
+            state = (read_patiently(self.engine.get, f"/services/{key}").get("UpdateStatus") or {}).get("State") or ""
             if run == replicas and not end and state not in service_model.UPDATING:
                 return
             if time.monotonic() >= deadline:

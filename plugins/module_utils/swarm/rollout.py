@@ -26,6 +26,18 @@ def _is_temporary(refused: EngineRefused) -> bool:
     return any(text in str(refused) for text in TEMPORARY_ERRORS)
 
 
+def read_patiently(read: Callable[..., Any], *arguments: Any) -> Any:
+    """Returns the result of `read`, and repeats it while the managers elect a leader or are overloaded."""
+    deadline = time.monotonic() + ELECTION_SECONDS
+    while True:
+        try:
+            return read(*arguments)
+        except EngineRefused as refused:
+            if not _is_temporary(refused) or time.monotonic() >= deadline:
+                raise
+        time.sleep(1)
+
+
 class Rollout:
     """A service has `seconds` for each of its replicas. `record` is called before each write."""
 
@@ -51,8 +63,8 @@ class Rollout:
         """Each poll lists the services and the tasks once."""
         states = self._states
         while True:
-            present = application.services_of(self.name, self._read("/services"))
-            tasks = application.by_service(self._read("/tasks"))
+            present = application.services_of(self.name, read_patiently(self.engine.get, "/services"))
+            tasks = application.by_service(read_patiently(self.engine.get, "/tasks"))
             for each in planned:
                 ready = all(states.get(other) == "done" for other in each.depends_on)
                 if ready and states.get(each.name) not in ("done", "failed"):
@@ -105,16 +117,6 @@ class Rollout:
             if state in ("waiting", "stalled"):
                 self._states[name] = "waiting"
                 self.services[name].forget_failures()
-
-    def _read(self, path: str) -> Any:
-        deadline = time.monotonic() + ELECTION_SECONDS
-        while True:
-            try:
-                return self.engine.get(path)
-            except EngineRefused as refused:
-                if not _is_temporary(refused) or time.monotonic() >= deadline:
-                    raise
-            time.sleep(1)
 
     def _check(self, service: Service, present: Json | None, tasks: dict[str, list[Json]], deadline: float) -> str:
         if present is None:

@@ -11,6 +11,7 @@ from types import SimpleNamespace
 from urllib.parse import parse_qs
 
 import pytest
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import (
     ahead,
     application,
@@ -24,6 +25,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm import (
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import EngineRefused
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.managed import Cluster, ServiceError
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.state import node_of
+from ansible_collections.sutazai.platform.plugins.modules import swarm_service
 from ansible_collections.sutazai.platform.plugins.modules.application_services_info import report
 
 PIN = "volume.sutazai.shop.shop_data"
@@ -531,3 +533,21 @@ def test_a_service_may_fail_until_a_queued_service_is_ready(swarm, monkeypatch):
     run = deployment.Deployment(Cluster(swarm), "shop", 60, False, pytest.fail, parallel=1)
     run.apply(application.planned("shop", [service("api"), service("backend")], False), None)
     assert run.result["created"] == ["shop_api", "shop_backend"]
+
+
+@pytest.mark.parametrize("path", ["/services/", "/tasks"])
+@pytest.mark.parametrize("message", ["context deadline exceeded", "The swarm does not have a leader."])
+def test_a_single_service_waits_through_a_leader_election(swarm, monkeypatch, path, message):
+    errors, get = [EngineRefused(500, message)], swarm.get
+
+    def failing_once(url):
+        if errors and swarm.writes and url.startswith(path):
+            raise errors.pop()
+        return swarm.services["api"] if url == "/services/api" else get(url.partition("?")[0])
+
+    monkeypatch.setattr(swarm, "get", failing_once)
+    monkeypatch.setattr(swarm_service, "time", rollout.time)
+    parameters = ArgumentSpecValidator(swarm_service.ARGUMENTS).validate({"name": "api", "image": "new"})
+    module, result = SimpleNamespace(params=parameters.validated_parameters, warn=print, check_mode=False), {}
+    swarm_service.deploy(module, Cluster(swarm), result)
+    assert (errors, result["running"]) == ([], 1)
