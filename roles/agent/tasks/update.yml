@@ -27,8 +27,11 @@
     - name: Fail if the agent service did not converge
       ansible.builtin.assert:
         that: __agent_made.problems | length == 0
-        fail_msg: "{{ (__agent_made.problems + ([] if agent_identity_mode == 'none' or __agent_image_built else [__agent_old_image_hint])) | join('\n') }}"
+        fail_msg: "{{ (__agent_made.problems + ([__agent_old_image_hint] if __agent_may_be_old else [])) | join('\n') }}"
         quiet: true
+      vars:
+        # A manager's error does not name that command, and is not the image's fault.
+        __agent_may_be_old: "{{ agent_identity_mode != 'none' and not __agent_image_built and __agent_made.problems | join is search('docker service ps') }}"
   always:
     - name: Resume the autoscaler
       ansible.builtin.include_role:

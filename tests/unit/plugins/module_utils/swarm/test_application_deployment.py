@@ -25,7 +25,7 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm import (
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import EngineRefused
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.managed import Cluster, ServiceError
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.state import node_of
-from ansible_collections.sutazai.platform.plugins.modules import swarm_service
+from ansible_collections.sutazai.platform.plugins.modules import swarm_remove, swarm_service, swarm_spread
 from ansible_collections.sutazai.platform.plugins.modules.application_services_info import report
 
 PIN = "volume.sutazai.shop.shop_data"
@@ -551,3 +551,20 @@ def test_a_single_service_waits_through_a_leader_election(swarm, monkeypatch, pa
     module, result = SimpleNamespace(params=parameters.validated_parameters, warn=print, check_mode=False), {}
     swarm_service.deploy(module, Cluster(swarm), result)
     assert (errors, result["running"]) == ([], 1)
+
+
+def test_rebalancing_and_removal_wait_through_a_leader_election(swarm, monkeypatch):
+    swarm.store({"Name": "api", "Mode": {}, "TaskTemplate": {"ContainerSpec": {"Image": "new"}}})
+    answers = {"/tasks": swarm.tasks, "/nodes": swarm.nodes, "/services/api": {}, "/nodes/a": swarm.nodes[0]}
+    errors = {path: EngineRefused(500, "The swarm does not have a leader.") for path in answers}
+
+    def failing_once(url):
+        if error := errors.pop(path := url.partition("?")[0], None):
+            raise error
+        return answers[path]
+
+    monkeypatch.setattr(swarm, "get", failing_once)
+    monkeypatch.setattr(swarm_spread, "Engine", lambda *_, **__: swarm)
+    swarm_spread.Spread(SimpleNamespace(params={"socket": "", "wait_seconds": 0})).wait("api", 1)
+    swarm_remove.Removal(swarm, True, 0).wait(node_of(swarm.nodes[0]), lambda node: node.state == "ready", "is down")
+    assert errors == {}
