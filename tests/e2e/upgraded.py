@@ -13,6 +13,7 @@ from datetime import UTC, datetime
 
 import pytest
 
+from tests.e2e.ledger import Store
 from tests.e2e.small_lab import LAB, REDIS, clients, leader, play, wait_until_healthy
 from tests.e2e.under_load import application_data
 
@@ -59,7 +60,13 @@ def saved(platform) -> Saved:
 
 
 def test_the_upgrade_fails_no_request_and_keeps_the_data(platform, saved):
-    with clients(timeout_seconds=60, memory=platform.has_memory) as ledger:
+    def visit(number: int) -> None:
+        ledger.twice(lambda: edge.require(("GET", "POST")[number % 2], "/apps/shop/api/"))
+
+    ledger = clients(timeout_seconds=60, memory=platform.has_memory)
+    edge = dataclasses.replace(ledger.edge, timeout_seconds=20)
+    ledger.stores["app pages"] = Store(visit, lambda numbers: numbers, 2, clients=4)
+    with ledger:
         ledger.wait_for_service()
         play("site.yml")
         ledger.wait_for_service()
