@@ -37,7 +37,7 @@ releases:
         - Templates, links and ``driver_opts`` no longer let an application reach paths outside ``allow.host_paths`` or ``allow.controller_paths``.
         - Preflight warns about an application's secrets that Git would store in plain text.
       bugfixes:
-        - An election among the Swarm's managers no longer fails a run that waits for a service's rollout, a rebalancing or a node's removal.
+        - An election among the Swarm's managers no longer fails a run that changes services, nodes or networks.
         - A history row above 8 MiB keeps its consumer, model and token usage. With gRPC, a task that is too large for the queue gets ``RESOURCE_EXHAUSTED``.
         - Applications with ``build`` deploy with ansible-core 2.22.
         - Scaling or rebalancing a Redis Cluster with few failure domains no longer lets two nodes take over from each other without end.

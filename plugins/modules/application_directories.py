@@ -113,7 +113,7 @@ def unpin(engine: Engine, volume: directories.Volume) -> None:
 
 
 def run(given: Mapping[str, Any], check_mode: bool) -> dict[str, Any]:
-    engine, step = Engine(given["socket"]), given["step"]
+    engine, step = Engine(given["socket"], patient=True), given["step"]
     replicated = [each for each in given["volumes"] if each["storage"] == "replicated"]
     if not check_mode and not os.path.ismount(given["root"]):
         raise OSError(f"{given['root']} is not mounted. Run `sutazai-volumes health`, or the playbook site.")

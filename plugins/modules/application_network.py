@@ -129,7 +129,7 @@ def validate(module: AnsibleModule, machine: host.Host, existing: Sequence[netwo
 
 def converge(module: AnsibleModule) -> dict[str, Any]:
     policy, manager, mtu = module.params["policy"], module.params["manager"], module.params["mtu"]
-    engine, machine = Engine(module.params["socket"]), host.Host(module)
+    engine, machine = Engine(module.params["socket"], patient=True), host.Host(module)
     listed = [] if module.check_mode and not engine.there() else engine.get("/networks")
     addresses = machine.addresses()
     existing = networks.without_leftovers(listed, addresses)

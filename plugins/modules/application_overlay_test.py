@@ -93,7 +93,7 @@ def problem(silent: Mapping[str, Sequence[str]], encrypted: bool, mtu: int) -> s
 
 
 def run(given: Mapping[str, Any]) -> dict[str, Any]:
-    engine, seconds = Engine(given["socket"]), given["wait_seconds"]
+    engine, seconds = Engine(given["socket"], patient=True), given["wait_seconds"]
     if given["step"] == "start":
         options = networks.overlay_options(given["encrypted"], given["mtu"])
         return {"changed": True, "containers": overlay_test.start(engine, options, given["nodes"], seconds)}

@@ -205,7 +205,7 @@ def main() -> None:
     given, state = module.params, module.params["state"]
     if given["parallel_services"] < 1:
         module.fail_json(msg=f"parallel_services is {given['parallel_services']}. Set it to 1 or more.")
-    engine = Engine(given["socket"], newest=True)
+    engine = Engine(given["socket"], newest=True, patient=True)
     deployment = Deployment(
         Cluster(engine),
         given["name"],

@@ -148,7 +148,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     # The newest language: an older one would hide fields of services, which then got lost.
-    engine = Engine(module.params["socket"], newest=True)
+    engine = Engine(module.params["socket"], newest=True, patient=True)
     wanted = [
         model.Wanted(**{**node, "labels": {key: str(value) for key, value in node["labels"].items()}})
         for node in module.params["nodes"]

@@ -92,7 +92,6 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine impo
     EngineUnreachable,
     update_spec,
 )
-from ansible_collections.sutazai.platform.plugins.module_utils.swarm.rollout import read_patiently
 
 
 class CannotLeave(Exception):
@@ -144,7 +143,7 @@ class Removal:
 
     def wait(self, node: model.Node, ready: Any, otherwise: str) -> None:
         deadline = time.monotonic() + self.wait_seconds
-        while not ready(read_patiently(self.node, node.id)):
+        while not ready(self.node(node.id)):
             if time.monotonic() >= deadline:
                 raise CannotLeave(f"After {self.wait_seconds} s, {node.hostname} {otherwise}.")
             time.sleep(0.5)
@@ -171,7 +170,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     wanted = module.params
-    steps = Removal(Engine(wanted["socket"]), not module.check_mode, wanted["wait_seconds"])
+    steps = Removal(Engine(wanted["socket"], patient=True), not module.check_mode, wanted["wait_seconds"])
     try:
         nodes = [model.node_of(answer) for answer in steps.engine.get("/nodes")]
         leaving = removal.leaving_nodes(nodes, wanted["leaving"], wanted["staying"])

@@ -576,7 +576,6 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine impo
 )
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.managed import Cluster, Service, ServiceError
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.options import SERVICE_ARGUMENTS
-from ansible_collections.sutazai.platform.plugins.module_utils.swarm.rollout import read_patiently
 
 ARGUMENTS = {
     **CONNECTION_ARGUMENTS,
@@ -605,8 +604,7 @@ def deploy(module: RedactingModule, cluster: Cluster, result: dict[str, Any]) ->
     result["id"] = current["ID"]
     deadline = time.monotonic() + seconds
     while True:
-        current = read_patiently(engine.get, f"/services/{current['ID']}")
-        tasks = read_patiently(tasks_of, engine, current["ID"])
+        current, tasks = engine.get(f"/services/{current['ID']}"), tasks_of(engine, current["ID"])
         state = service.check(current, tasks)
         result.update(running=service.progress.running, changed=service.changed)
         if state == "done":
@@ -633,7 +631,7 @@ def main() -> None:
     given, present = module.params, module.params["state"] == "present"
     # API versions before 1.44 drop these settings without an error.
     newest = given["no_new_privileges"] or given["unconfined"] or given["healthcheck"]["start_interval_seconds"]
-    cluster = Cluster(Engine(given["socket"], newest=bool(newest)))
+    cluster = Cluster(Engine(given["socket"], newest=bool(newest), patient=True))
     result: dict[str, Any] = {"changed": False, "created": False, "differences": [], "removed": [], "problems": []}
     if module.check_mode and no_swarm_yet(cluster.engine):
         module.exit_json(**{**result, "changed": present, "created": present})

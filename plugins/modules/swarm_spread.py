@@ -101,7 +101,6 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine impo
     resize,
     tasks_of,
 )
-from ansible_collections.sutazai.platform.plugins.module_utils.swarm.rollout import read_patiently
 
 
 class NotSpread(Exception):
@@ -112,7 +111,7 @@ class Spread:
     def __init__(self, module: AnsibleModule) -> None:
         self.module, self.given = module, module.params
         # The newest language: an older one would hide fields of the specification, which then got lost.
-        self.engine = Engine(self.given["socket"], newest=True)
+        self.engine = Engine(self.given["socket"], newest=True, patient=True)
         self.result: dict[str, Any] = {"changed": False, "moves": 0, "added": 0}
 
     def look(self, service: dict[str, Any]) -> None:
@@ -136,10 +135,10 @@ class Spread:
     def wait(self, key: str, replicas: int) -> None:
         deadline = time.monotonic() + self.given["wait_seconds"]
         while True:
-            tasks, nodes = read_patiently(tasks_of, self.engine, key), read_patiently(self.engine.get, "/nodes")
+            tasks, nodes = tasks_of(self.engine, key), self.engine.get("/nodes")
             alive = [node["ID"] for node in nodes if (node.get("Status") or {}).get("State") == "ready"]
             run, end = len(model.running(tasks)), model.ending(tasks, alive)
-            state = (read_patiently(self.engine.get, f"/services/{key}").get("UpdateStatus") or {}).get("State") or ""
+            state = (self.engine.get(f"/services/{key}").get("UpdateStatus") or {}).get("State") or ""
             if run == replicas and not end and state not in service_model.UPDATING:
                 return
             if time.monotonic() >= deadline:

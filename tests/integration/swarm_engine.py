@@ -95,6 +95,8 @@ class Swarm:
         if parts == ["swarm", "leave"]:
             return 200, None
         if method == "DELETE":
+            if parts[1] not in self.nodes:
+                return 404, {"message": f"node {parts[1]} not found"}
             if self.nodes[parts[1]]["Status"]["State"] != "down":
                 return 400, {"message": f"node {parts[1]} is not down and can't be removed"}
             del self.nodes[parts[1]]

@@ -119,3 +119,22 @@ def test_a_new_heartbeat_interval_keeps_the_other_settings(tmp_path):
         assert not run_module("swarm_nodes", arguments)["changed"]
         assert not run_module("swarm_nodes", arguments | {"heartbeat_seconds": 0})["changed"]
     assert swarm.spec == {"Dispatcher": {"HeartbeatPeriod": 20 * 10**9}, "EncryptionConfig": {"AutoLockManagers": True}}
+
+
+@pytest.mark.parametrize(("message", "applied"), [("does not have a leader", False), ("deadline exceeded", True)])
+def test_a_removal_continues_after_an_election(remove, message, applied):
+    class Electing(Swarm):
+        def answer(self, method, path, query, body):
+            if path == "/version" or method in failed:
+                return super().answer(method, path, query, body)
+            failed.add(method)
+            if applied:
+                super().answer(method, path, query, body)
+            return 503, {"message": message}
+
+    swarm, failed = Electing(3, 1), set()
+    assert "failed" not in remove(swarm, "emptied", "w-1")
+    assert swarm.nodes["w-1"]["Version"]["Index"] == 11
+    swarm.nodes["w-1"]["Status"]["State"] = "down"
+    assert "failed" not in remove(swarm, "removed", "w-1")
+    assert ("w-1" in swarm.nodes, failed) == (False, {"GET", "POST", "DELETE"})

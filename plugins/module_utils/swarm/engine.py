@@ -21,6 +21,10 @@ API = "http://localhost"
 # What Debian 12's engine (20.10) speaks, the oldest here. Newer ones speak it too, until they no longer do: Docker 29 begins with 1.44.
 OLDEST_VERSION = (1, 41)
 UPDATE_ATTEMPTS = 10
+# Docker's errors during a leader election, and from an overloaded manager. After the last two, a write may have succeeded.
+NO_LEADER = "does not have a leader"
+ELECTION_ERRORS = (NO_LEADER, "lost leader", "deadline exceeded")
+ELECTION_SECONDS = 60
 IPVS_PATHS = ("proc/net/ip_vs", "sys/module/ip_vs")
 CONNECTION_ARGUMENTS = {"socket": {"type": "path", "default": "/run/docker.sock"}}
 
@@ -55,9 +59,9 @@ def version_for(engine: Mapping[str, Any]) -> str:
 
 
 class Engine:
-    def __init__(self, socket: str, newest: bool = False) -> None:
-        """The newest language is for who sends back a whole specification that others may have written."""
-        self.socket, self.newest = socket, newest
+    def __init__(self, socket: str, newest: bool = False, patient: bool = False) -> None:
+        """Uses the newest API version with `newest`, which hides no field. Waits through an election with `patient`."""
+        self.socket, self.newest, self.patient = socket, newest, patient
         self._prefix = ""
 
     @property
@@ -74,7 +78,19 @@ class Engine:
     def request(
         self, method: str, path: str, body: Any = None, timeout: int = 60, headers: Mapping[str, str] | None = None
     ) -> Any:
-        return self._ask(method, self.prefix + path, body, timeout, headers)
+        """Returns the response's JSON. Never repeats a creation that may have succeeded. An update names its version."""
+        deadline, repeated = time.monotonic() + ELECTION_SECONDS, False
+        temporary = (NO_LEADER,) if path.endswith("/create") else ELECTION_ERRORS
+        while True:
+            try:
+                return self._ask(method, self.prefix + path, body, timeout, headers)
+            except EngineRefused as refused:
+                if repeated and method == "DELETE" and refused.status == 404:
+                    return None
+                if not (self.patient and time.monotonic() < deadline and any(e in str(refused) for e in temporary)):
+                    raise
+            repeated = True
+            time.sleep(1)
 
     def _ask(
         self, method: str, path: str, body: Any = None, timeout: int = 60, headers: Mapping[str, str] | None = None
@@ -129,6 +145,8 @@ def update_spec(engine: Engine, path: str, seen: Mapping[str, Any], spec: Mappin
                 raise
             time.sleep(0.5)  # this manager's copy may lag behind the leader's
             if (current := engine.get(path))["Spec"] != seen["Spec"]:
+                if current["Spec"] == spec:
+                    return  # an attempt succeeded, but its response was lost in an election
                 raise
 
 

@@ -6,36 +6,21 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Mapping, Sequence
 from datetime import datetime
-from typing import Any
 
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import application, spread
-from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import Engine, EngineRefused
+from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import (
+    ELECTION_ERRORS,
+    Engine,
+    EngineRefused,
+)
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.managed import Change, Json, Service, ServiceError
 
 # A container without a health check counts as running even if it crashes a moment later.
 STABLE_SECONDS = 5
-# Docker's errors after another client's update, during a leader election, and from an overloaded manager.
-TEMPORARY_ERRORS = ("out of sequence", "does not have a leader", "lost leader", "deadline exceeded")
-ELECTION_SECONDS = 60
+TEMPORARY_ERRORS = ("out of sequence", *ELECTION_ERRORS)
 PARALLEL_SERVICES = 12
 # A service that is not ready after this time may need one that has not started, even without depends_on.
 SLOT_SECONDS = 30
-
-
-def _is_temporary(refused: EngineRefused) -> bool:
-    return any(text in str(refused) for text in TEMPORARY_ERRORS)
-
-
-def read_patiently(read: Callable[..., Any], *arguments: Any) -> Any:
-    """Returns the result of `read`, and repeats it while the managers elect a leader or are overloaded."""
-    deadline = time.monotonic() + ELECTION_SECONDS
-    while True:
-        try:
-            return read(*arguments)
-        except EngineRefused as refused:
-            if not _is_temporary(refused) or time.monotonic() >= deadline:
-                raise
-        time.sleep(1)
 
 
 class Rollout:
@@ -63,8 +48,8 @@ class Rollout:
         """Each poll lists the services and the tasks once."""
         states = self._states
         while True:
-            present = application.services_of(self.name, read_patiently(self.engine.get, "/services"))
-            tasks = application.by_service(read_patiently(self.engine.get, "/tasks"))
+            present = application.services_of(self.name, self.engine.get("/services"))
+            tasks = application.by_service(self.engine.get("/tasks"))
             for each in planned:
                 ready = all(states.get(other) == "done" for other in each.depends_on)
                 if ready and states.get(each.name) not in ("done", "failed"):
@@ -101,7 +86,7 @@ class Rollout:
         except ServiceError as error:
             self._problems[name] = str(error)
         except EngineRefused as refused:
-            if _is_temporary(refused) and time.monotonic() < deadline:
+            if any(text in str(refused) for text in TEMPORARY_ERRORS) and time.monotonic() < deadline:
                 return "waiting"
             self._problems[name] = f"Docker rejected {service.name}: {refused}"
         return "failed"

@@ -149,7 +149,7 @@ def test_the_rules_return_after_nftables_service_deletes_them(simulated_host):
 
 
 def test_verifying_reports_the_differences_and_changes_nothing(simulated_host, monkeypatch):
-    monkeypatch.setattr(application_network, "Engine", lambda socket: SimpleNamespace(get=lambda path: []))
+    monkeypatch.setattr(application_network, "Engine", lambda *_, **__: SimpleNamespace(get=lambda path: []))
     options = {"manager": True, "encrypted": False, "remove_absent": False, "verify": True, "socket": ""}
     options |= {"mtu": 1500, "address": None}
     simulated_host.params = {"policy": lookup("agents", "applications", [application()]), **options}

@@ -11,7 +11,6 @@ from types import SimpleNamespace
 from urllib.parse import parse_qs
 
 import pytest
-from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm import (
     ahead,
     application,
@@ -25,7 +24,6 @@ from ansible_collections.sutazai.platform.plugins.module_utils.swarm import (
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.engine import EngineRefused
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.managed import Cluster, ServiceError
 from ansible_collections.sutazai.platform.plugins.module_utils.swarm.state import node_of
-from ansible_collections.sutazai.platform.plugins.modules import swarm_remove, swarm_service, swarm_spread
 from ansible_collections.sutazai.platform.plugins.modules.application_services_info import report
 
 PIN = "volume.sutazai.shop.shop_data"
@@ -422,19 +420,15 @@ def test_an_update_without_progress_is_rolled_back(swarm, monkeypatch, action, e
     assert len(rollbacks) == str(failure.value).count("rollback of shop_api has started") == expected
 
 
-def test_a_deployment_survives_a_leader_election(swarm, monkeypatch):
-    errors = {"/tasks": "The swarm does not have a leader.", "/services/create": "context deadline exceeded"}
+def test_a_deployment_repeats_a_creation_that_an_election_interrupted(swarm, monkeypatch):
+    errors, request = {"/services/create": "context deadline exceeded"}, swarm.request
 
-    def failing_once(call):
-        def wrapped(*arguments, **options):
-            if message := errors.pop(arguments[min(1, len(arguments) - 1)], None):
-                raise EngineRefused(503, message)
-            return call(*arguments, **options)
+    def failing_once(method, path, *arguments, **options):
+        if message := errors.pop(path, None):
+            raise EngineRefused(503, message)
+        return request(method, path, *arguments, **options)
 
-        return wrapped
-
-    monkeypatch.setattr(swarm, "get", failing_once(swarm.get))
-    monkeypatch.setattr(swarm, "request", failing_once(swarm.request))
+    monkeypatch.setattr(swarm, "request", failing_once)
     assert swarm.deploy(service("api"))["created"] == list(swarm.services) == ["shop_api"]
     assert not errors
 
@@ -533,38 +527,3 @@ def test_a_service_may_fail_until_a_queued_service_is_ready(swarm, monkeypatch):
     run = deployment.Deployment(Cluster(swarm), "shop", 60, False, pytest.fail, parallel=1)
     run.apply(application.planned("shop", [service("api"), service("backend")], False), None)
     assert run.result["created"] == ["shop_api", "shop_backend"]
-
-
-@pytest.mark.parametrize("path", ["/services/", "/tasks"])
-@pytest.mark.parametrize("message", ["context deadline exceeded", "The swarm does not have a leader."])
-def test_a_single_service_waits_through_a_leader_election(swarm, monkeypatch, path, message):
-    errors, get = [EngineRefused(500, message)], swarm.get
-
-    def failing_once(url):
-        if errors and swarm.writes and url.startswith(path):
-            raise errors.pop()
-        return swarm.services["api"] if url == "/services/api" else get(url.partition("?")[0])
-
-    monkeypatch.setattr(swarm, "get", failing_once)
-    monkeypatch.setattr(swarm_service, "time", rollout.time)
-    parameters = ArgumentSpecValidator(swarm_service.ARGUMENTS).validate({"name": "api", "image": "new"})
-    module, result = SimpleNamespace(params=parameters.validated_parameters, warn=print, check_mode=False), {}
-    swarm_service.deploy(module, Cluster(swarm), result)
-    assert (errors, result["running"]) == ([], 1)
-
-
-def test_rebalancing_and_removal_wait_through_a_leader_election(swarm, monkeypatch):
-    swarm.store({"Name": "api", "Mode": {}, "TaskTemplate": {"ContainerSpec": {"Image": "new"}}})
-    answers = {"/tasks": swarm.tasks, "/nodes": swarm.nodes, "/services/api": {}, "/nodes/a": swarm.nodes[0]}
-    errors = {path: EngineRefused(500, "The swarm does not have a leader.") for path in answers}
-
-    def failing_once(url):
-        if error := errors.pop(path := url.partition("?")[0], None):
-            raise error
-        return answers[path]
-
-    monkeypatch.setattr(swarm, "get", failing_once)
-    monkeypatch.setattr(swarm_spread, "Engine", lambda *_, **__: swarm)
-    swarm_spread.Spread(SimpleNamespace(params={"socket": "", "wait_seconds": 0})).wait("api", 1)
-    swarm_remove.Removal(swarm, True, 0).wait(node_of(swarm.nodes[0]), lambda node: node.state == "ready", "is down")
-    assert errors == {}

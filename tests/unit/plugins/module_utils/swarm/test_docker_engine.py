@@ -77,3 +77,26 @@ def test_an_update_is_repeated_only_while_the_specification_is_unchanged(monkeyp
     with nullcontext() if len(versions) > conflicts else pytest.raises(docker_engine.EngineRefused):
         docker_engine.update_spec(swarm, "/nodes/a", seen, {"Availability": "drain"})
     assert sent == [f"/nodes/a/update?version={version}" for version in versions]
+
+
+@pytest.mark.parametrize(
+    ("patient", "path", "message", "attempts"),
+    [
+        (True, "/services/create", "The swarm does not have a leader.", 61),
+        (True, "/services/create", "context deadline exceeded", 1),
+        (True, "/services/a/update?version=1", "node lost leader status", 61),
+        (True, "/services/a/update?version=1", "invalid image", 1),
+        (False, "/services/create", "The swarm does not have a leader.", 1),
+    ],
+)
+def test_only_safe_requests_are_repeated_and_for_a_minute(monkeypatch, patient, path, message, attempts):
+    def refuse(*_arguments):
+        raise docker_engine.EngineRefused(503, message)
+
+    pauses, engine = [], docker_engine.Engine("", patient=patient)
+    monkeypatch.setattr(docker_engine, "time", SimpleNamespace(sleep=pauses.append, monotonic=lambda: sum(pauses)))
+    monkeypatch.setattr(docker_engine.Engine, "prefix", "")
+    monkeypatch.setattr(engine, "_ask", refuse)
+    with pytest.raises(docker_engine.EngineRefused, match=message):
+        engine.request("POST", path)
+    assert len(pauses) + 1 == attempts
