@@ -90,6 +90,9 @@ def registry_settings(environment: Mapping[str, str], directory: Path) -> dict[s
 
 
 def main(command: Sequence[str]) -> int:
+    """Returns the command's exit code. The command has its own session, so signals reach it only through this process."""
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        signal.signal(number, signal.default_int_handler)
     user = account()
     # Not in TMPDIR, which may be private to root.
     with tempfile.TemporaryDirectory(prefix=f"{USER}-", dir=HOME.parent) as temporary:
